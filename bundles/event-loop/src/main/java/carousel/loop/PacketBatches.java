@@ -87,28 +87,6 @@ public final class PacketBatches<S> {
         }
     }
 
-    /**
-     * Returns the buffer for the next packet.
-     *
-     * @deprecated use {@link #nextBuffer}
-     */
-    @Deprecated
-    @SuppressWarnings("InlineMeSuggester")
-    public @Nullable ByteBuffer room() throws InterruptedException {
-        return nextBuffer();
-    }
-
-    /**
-     * Submits the current batch to the loop.
-     *
-     * @deprecated use {@link #submit}
-     */
-    @Deprecated
-    @SuppressWarnings("InlineMeSuggester")
-    public void handOver() {
-        submit();
-    }
-
     /** Makes a blocked {@link #nextBuffer} return within about a second. Can be called from any thread. */
     public void close() {
         isClosed = true;

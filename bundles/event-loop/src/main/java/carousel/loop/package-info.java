@@ -3,9 +3,9 @@
  *
  * <p>This package serves the node's own bundles. Applications and providers do not need it.
  */
-@Export
+@Export(attribute = "x-internal:=true")
 @NullMarked
-@Version("1.2.0")
+@Version("0.9.0")
 package carousel.loop;
 
 import org.jspecify.annotations.NullMarked;

@@ -47,18 +47,6 @@ class PacketBatchesTest {
     }
 
     @Test
-    @SuppressWarnings("deprecation")
-    void releasedNamesStillDeliverPackets() throws InterruptedException {
-        ByteBuffer buffer = batches.room();
-        assertNotNull(buffer);
-        buffer.putInt(7);
-        batches.add("a");
-        batches.handOver();
-        loop.run();
-        assertEquals(List.of("a 7 4"), received);
-    }
-
-    @Test
     void overflowsIntoNextBatch() throws InterruptedException {
         for (int i = 0; i < 12; i++) {
             put("a", i, MAX_PACKET_BYTES);

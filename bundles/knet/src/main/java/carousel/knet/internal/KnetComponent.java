@@ -2,19 +2,18 @@ package carousel.knet.internal;
 
 import carousel.api.compression.CompressionProvider;
 import carousel.api.crypto.CryptoProvider;
-import carousel.api.diagnosis.Problem;
-import carousel.api.diagnosis.ProblemSource;
 import carousel.api.internal.ProviderLosses;
 import carousel.api.internal.ProviderTrials;
+import carousel.api.internal.ServiceReport;
 import carousel.api.internal.SubsystemLog;
-import carousel.api.knet.Knet;
-import carousel.api.knet.KnetFactory;
-import carousel.api.knet.KnetListener;
+import carousel.api.internal.knet.Knet;
+import carousel.api.internal.knet.KnetFactory;
+import carousel.api.internal.knet.KnetListener;
+import carousel.api.internal.providers.ProviderStatus;
+import carousel.api.internal.providers.ProviderUse;
 import carousel.api.knet.KnetSettings;
 import carousel.api.loop.EventLoop;
 import carousel.api.node.Node;
-import carousel.api.providers.ProviderStatus;
-import carousel.api.providers.ProviderUse;
 import carousel.api.transport.TransportProvider;
 import carousel.knet.internal.endpoint.InterfaceNumbers;
 import carousel.knet.internal.endpoint.SystemInterfaceNumbers;
@@ -55,10 +54,16 @@ import org.slf4j.Logger;
  */
 @Component(
         configurationPolicy = ConfigurationPolicy.IGNORE,
-        service = {KnetFactory.class, ProviderUse.class, ProviderTrials.class, ProviderLosses.class, ProblemSource.class
+        service = {
+            KnetFactory.class,
+            ProviderUse.class,
+            ProviderTrials.class,
+            ProviderLosses.class,
+            ServiceReport.Source.class
         },
         immediate = true)
-public final class KnetComponent implements KnetFactory, ProviderUse, ProviderTrials, ProviderLosses, ProblemSource {
+public final class KnetComponent
+        implements KnetFactory, ProviderUse, ProviderTrials, ProviderLosses, ServiceReport.Source {
     private static final Logger LOG = SubsystemLog.of("KNET");
 
     private final RankedProviders<TransportProvider> transports = new RankedProviders<>();
@@ -99,9 +104,9 @@ public final class KnetComponent implements KnetFactory, ProviderUse, ProviderTr
     }
 
     @Override
-    public CompletionStage<List<Problem>> problems() {
+    public CompletableFuture<ServiceReport> report(ServiceReport.Query query) {
         return CompletableFuture.completedFuture(
-                handles.stream().flatMap(KnetHandle::problems).toList());
+                ServiceReport.of(handles.stream().flatMap(KnetHandle::problems).toList()));
     }
 
     @Override

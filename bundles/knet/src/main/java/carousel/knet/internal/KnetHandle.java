@@ -2,19 +2,19 @@ package carousel.knet.internal;
 
 import carousel.api.crypto.CryptoProvider;
 import carousel.api.crypto.CryptoSettings;
-import carousel.api.diagnosis.Problem;
 import carousel.api.internal.SubsystemLog;
-import carousel.api.knet.AccessRule;
+import carousel.api.internal.diagnosis.Problem;
+import carousel.api.internal.knet.AccessRule;
+import carousel.api.internal.knet.Connectivity;
+import carousel.api.internal.knet.Knet;
+import carousel.api.internal.knet.KnetListener;
+import carousel.api.internal.knet.LinkSettings;
 import carousel.api.knet.Channel;
 import carousel.api.knet.ChannelListener;
 import carousel.api.knet.CompressionSettings;
-import carousel.api.knet.Connectivity;
-import carousel.api.knet.Knet;
-import carousel.api.knet.KnetListener;
 import carousel.api.knet.KnetSettings;
 import carousel.api.knet.KnetStatistics;
 import carousel.api.knet.LinkPolicy;
-import carousel.api.knet.LinkSettings;
 import carousel.api.knet.LinkStatus;
 import carousel.api.loop.EventLoop;
 import carousel.api.transport.LinkKeys;
@@ -154,7 +154,7 @@ public final class KnetHandle implements Knet {
                 control,
                 failures,
                 monitor::announceClosing);
-        heartbeat = new HeartbeatTimer(loop, hosts, linkStates, control, compression, monitor);
+        heartbeat = new HeartbeatTimer(loop, hosts, linkStates, control, compression, monitor, listener);
         providerReport = new ProviderReport(endpoints, compression, crypto, failures, logger);
     }
 

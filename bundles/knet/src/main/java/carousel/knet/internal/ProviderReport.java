@@ -2,9 +2,9 @@ package carousel.knet.internal;
 
 import carousel.api.compression.CompressionProvider;
 import carousel.api.crypto.CryptoProvider;
-import carousel.api.diagnosis.Problem;
-import carousel.api.diagnosis.Problem.Severity;
-import carousel.api.providers.ProviderStatus;
+import carousel.api.internal.diagnosis.Problem;
+import carousel.api.internal.diagnosis.Problem.Severity;
+import carousel.api.internal.providers.ProviderStatus;
 import carousel.api.transport.TransportProvider;
 import carousel.knet.internal.compression.Compression;
 import carousel.knet.internal.crypto.CryptoSlots;

@@ -1,9 +1,9 @@
 package carousel.knet.internal;
 
+import carousel.api.internal.knet.Knet;
+import carousel.api.internal.knet.LinkSettings;
 import carousel.api.knet.CompressionSettings;
-import carousel.api.knet.Knet;
 import carousel.api.knet.KnetSettings;
-import carousel.api.knet.LinkSettings;
 import carousel.knet.internal.link.HostTable;
 import java.net.InetSocketAddress;
 

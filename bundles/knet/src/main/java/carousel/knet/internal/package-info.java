@@ -16,7 +16,7 @@
  * <li>Formats: the package {@code wire} has the packet layouts, and {@code CryptoOverhead} calculates lengths.
  * </ul>
  *
- * <p>A number after "knet-wire" is a section of {@code docs/protocol/knet-wire.md}.
+ * <p>A number after "knet-wire" is a section of {@code bundles/knet/spec/knet-wire.md}.
  */
 @NullMarked
 package carousel.knet.internal;

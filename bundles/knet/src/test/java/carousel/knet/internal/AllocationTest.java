@@ -3,7 +3,7 @@ package carousel.knet.internal;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import carousel.api.knet.KnetListener;
+import carousel.api.internal.knet.KnetListener;
 import carousel.api.knet.KnetSettings;
 import carousel.api.loop.EventLoop;
 import carousel.api.transport.TransportEndpoint;

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import carousel.api.internal.RingCandidates;
-import carousel.api.knet.HeartbeatUser;
+import carousel.api.internal.knet.HeartbeatUser;
 import carousel.api.knet.KnetSettings;
 import carousel.itest.doubles.VirtualClock;
 import carousel.itest.doubles.VirtualNetwork;

@@ -8,8 +8,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import carousel.api.crypto.CryptoProvider;
 import carousel.api.crypto.CryptoSettings;
+import carousel.api.internal.knet.Knet;
 import carousel.api.knet.DropReason;
-import carousel.api.knet.Knet;
 import carousel.api.knet.KnetSettings;
 import carousel.itest.doubles.VirtualClock;
 import carousel.itest.doubles.VirtualNetwork;

@@ -7,7 +7,7 @@ import static org.junit.jupiter.params.provider.Arguments.arguments;
 
 import carousel.api.compression.CompressionProvider;
 import carousel.api.crypto.CryptoProvider;
-import carousel.api.diagnosis.Problem;
+import carousel.api.internal.diagnosis.Problem;
 import carousel.api.knet.CompressionSettings;
 import carousel.api.knet.DropReason;
 import carousel.api.knet.KnetSettings;

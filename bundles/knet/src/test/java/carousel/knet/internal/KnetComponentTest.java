@@ -5,10 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import carousel.api.diagnosis.Problem;
+import carousel.api.internal.diagnosis.Problem;
+import carousel.api.internal.knet.Knet;
+import carousel.api.internal.knet.KnetListener;
 import carousel.api.knet.CompressionSettings;
-import carousel.api.knet.Knet;
-import carousel.api.knet.KnetListener;
 import carousel.api.knet.KnetSettings;
 import carousel.api.loop.EventLoop;
 import carousel.api.transport.TransportEndpoint;
@@ -16,6 +16,7 @@ import carousel.api.transport.TransportLink;
 import carousel.api.transport.TransportListener;
 import carousel.api.transport.TransportProvider;
 import carousel.api.transport.TransportSettings;
+import carousel.itest.doubles.Reports;
 import carousel.knet.internal.provider.ProviderOrigin;
 import carousel.loop.internal.NodeEventLoop;
 import java.net.InetSocketAddress;
@@ -209,17 +210,15 @@ class KnetComponentTest {
                 uses());
         component.unbindTransport(first);
         assertEquals(List.of("2 in use"), uses());
-        assertEquals(List.of(), component.problems().toCompletableFuture().get());
+        assertEquals(List.of(), Reports.problemsOf(component));
 
         component.unbindTransport(better);
         assertEquals(
                 List.of("transport udp"),
-                component.problems().toCompletableFuture().get().stream()
-                        .map(Problem::subject)
-                        .toList());
+                Reports.problemsOf(component).stream().map(Problem::subject).toList());
         loop.execute(() -> knet.removeHost(2));
         assertEquals(List.of(), uses());
-        assertEquals(List.of(), component.problems().toCompletableFuture().get());
+        assertEquals(List.of(), Reports.problemsOf(component));
     }
 
     @Test

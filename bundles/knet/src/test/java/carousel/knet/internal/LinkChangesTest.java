@@ -6,13 +6,13 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import carousel.api.knet.AccessRule;
-import carousel.api.knet.AccessRule.Action;
+import carousel.api.internal.knet.AccessRule;
+import carousel.api.internal.knet.AccessRule.Action;
+import carousel.api.internal.knet.Knet;
+import carousel.api.internal.knet.LinkSettings;
 import carousel.api.knet.DropReason;
-import carousel.api.knet.Knet;
 import carousel.api.knet.KnetSettings;
 import carousel.api.knet.LinkPolicy;
-import carousel.api.knet.LinkSettings;
 import carousel.api.knet.LinkStatistics;
 import carousel.itest.doubles.VirtualClock;
 import carousel.itest.doubles.VirtualNetwork;

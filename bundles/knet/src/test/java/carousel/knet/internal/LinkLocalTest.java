@@ -4,9 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import carousel.api.config.AddressText;
+import carousel.api.internal.config.AddressText;
+import carousel.api.internal.knet.LinkSettings;
 import carousel.api.knet.KnetSettings;
-import carousel.api.knet.LinkSettings;
 import carousel.api.loop.EventLoop;
 import carousel.api.transport.TransportEndpoint;
 import carousel.api.transport.TransportLink;

@@ -5,9 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import carousel.api.internal.knet.Knet;
 import carousel.api.knet.CompressionSettings;
 import carousel.api.knet.DropReason;
-import carousel.api.knet.Knet;
 import carousel.api.knet.KnetSettings;
 import carousel.api.knet.LinkPolicy;
 import carousel.api.transport.TransportProvider;

@@ -3,10 +3,10 @@ package carousel.knet.internal;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import carousel.api.internal.knet.LinkSettings;
 import carousel.api.knet.DropReason;
 import carousel.api.knet.KnetSettings;
 import carousel.api.knet.KnetStatistics;
-import carousel.api.knet.LinkSettings;
 import carousel.itest.doubles.VirtualClock;
 import carousel.itest.doubles.VirtualNetwork;
 import carousel.knet.internal.wire.Data;

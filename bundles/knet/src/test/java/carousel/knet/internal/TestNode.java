@@ -2,9 +2,9 @@ package carousel.knet.internal;
 
 import carousel.api.compression.CompressionProvider;
 import carousel.api.crypto.CryptoProvider;
-import carousel.api.knet.KnetListener;
+import carousel.api.internal.knet.KnetListener;
+import carousel.api.internal.knet.LinkSettings;
 import carousel.api.knet.KnetSettings;
-import carousel.api.knet.LinkSettings;
 import carousel.api.knet.LinkStatus;
 import carousel.api.transport.TransportProvider;
 import carousel.itest.doubles.VirtualClock;

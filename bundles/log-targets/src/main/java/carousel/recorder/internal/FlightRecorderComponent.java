@@ -1,6 +1,6 @@
 package carousel.recorder.internal;
 
-import carousel.api.log.FlightRecorder;
+import carousel.api.internal.log.FlightRecorder;
 import carousel.api.os.FileErrors;
 import carousel.common.log.Futures;
 import carousel.logging.NodeLog;

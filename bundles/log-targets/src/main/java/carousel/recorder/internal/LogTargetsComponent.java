@@ -1,9 +1,9 @@
 package carousel.recorder.internal;
 
 import carousel.api.config.LoggingConfiguration;
-import carousel.api.log.LogTargets;
-import carousel.api.log.RecentLog;
-import carousel.api.os.LocalDatagrams;
+import carousel.api.internal.log.LogTargets;
+import carousel.api.internal.log.RecentLog;
+import carousel.api.internal.os.LocalDatagrams;
 import carousel.common.log.Futures;
 import carousel.logging.FileSink;
 import carousel.logging.NodeLog;

@@ -1,7 +1,7 @@
 package carousel.recorder.internal;
 
-import carousel.api.os.LocalDatagrams;
-import carousel.api.os.LocalDatagrams.LocalDatagramSocket;
+import carousel.api.internal.os.LocalDatagrams;
+import carousel.api.internal.os.LocalDatagrams.LocalDatagramSocket;
 import carousel.logging.LineFormat;
 import carousel.logging.LogLine;
 import carousel.logging.LogPriority;

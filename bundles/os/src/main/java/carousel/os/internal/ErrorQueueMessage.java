@@ -1,7 +1,7 @@
 package carousel.os.internal;
 
-import carousel.api.os.SocketError;
-import carousel.api.os.SocketError.Origin;
+import carousel.api.internal.os.SocketError;
+import carousel.api.internal.os.SocketError.Origin;
 import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

@@ -1,14 +1,14 @@
 package carousel.os.internal;
 
-import carousel.api.os.HostNames;
-import carousel.api.os.LocalDatagrams;
-import carousel.api.os.LocalSockets;
-import carousel.api.os.ProcessControl;
-import carousel.api.os.SharedMemory;
-import carousel.api.os.SocketErrors;
-import carousel.api.os.VirtualInterfaces;
-import carousel.api.os.Watchdogs;
-import carousel.api.transport.SocketMarks;
+import carousel.api.internal.SocketMarks;
+import carousel.api.internal.os.HostNames;
+import carousel.api.internal.os.LocalDatagrams;
+import carousel.api.internal.os.LocalSockets;
+import carousel.api.internal.os.ProcessControl;
+import carousel.api.internal.os.SharedMemory;
+import carousel.api.internal.os.SocketErrors;
+import carousel.api.internal.os.VirtualInterfaces;
+import carousel.api.internal.os.Watchdogs;
 import java.util.ArrayList;
 import java.util.List;
 import org.osgi.annotation.bundle.Capability;
@@ -39,15 +39,15 @@ import org.slf4j.LoggerFactory;
 @Capability(namespace = SocketErrors.NAMESPACE, attribute = "name=watchdogs")
 @Capability(
         namespace = "osgi.service",
-        attribute = "objectClass:List<String>=\"carousel.api.os.LocalSockets\"",
+        attribute = "objectClass:List<String>=\"carousel.api.internal.os.LocalSockets\"",
         effective = "active")
 @Capability(
         namespace = "osgi.service",
-        attribute = "objectClass:List<String>=\"carousel.api.os.SharedMemory\"",
+        attribute = "objectClass:List<String>=\"carousel.api.internal.os.SharedMemory\"",
         effective = "active")
 @Capability(
         namespace = "osgi.service",
-        attribute = "objectClass:List<String>=\"carousel.api.os.VirtualInterfaces\"",
+        attribute = "objectClass:List<String>=\"carousel.api.internal.os.VirtualInterfaces\"",
         effective = "active")
 public final class LibCComponent {
     private static final Logger LOGGER = LoggerFactory.getLogger("MAIN");

@@ -1,6 +1,6 @@
 package carousel.os.internal;
 
-import carousel.api.os.HostNames;
+import carousel.api.internal.os.HostNames;
 import com.sun.jna.Memory;
 import com.sun.jna.Native;
 import com.sun.jna.Pointer;

@@ -1,7 +1,7 @@
 package carousel.os.internal;
 
-import carousel.api.os.LocalDatagrams;
-import carousel.api.os.SystemCallException;
+import carousel.api.internal.os.LocalDatagrams;
+import carousel.api.internal.os.SystemCallException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;

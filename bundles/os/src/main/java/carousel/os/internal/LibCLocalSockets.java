@@ -1,7 +1,7 @@
 package carousel.os.internal;
 
-import carousel.api.os.LocalSockets;
-import carousel.api.os.SystemCallException;
+import carousel.api.internal.os.LocalSockets;
+import carousel.api.internal.os.SystemCallException;
 import com.sun.jna.Native;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;

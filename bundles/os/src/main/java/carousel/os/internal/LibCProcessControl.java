@@ -1,7 +1,7 @@
 package carousel.os.internal;
 
-import carousel.api.os.ProcessControl;
-import carousel.api.os.SystemCallException;
+import carousel.api.internal.os.ProcessControl;
+import carousel.api.internal.os.SystemCallException;
 import com.sun.jna.Native;
 import java.io.IOException;
 import java.nio.file.Files;

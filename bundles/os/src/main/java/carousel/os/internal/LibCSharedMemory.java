@@ -1,7 +1,7 @@
 package carousel.os.internal;
 
-import carousel.api.os.SharedMemory;
-import carousel.api.os.SystemCallException;
+import carousel.api.internal.os.SharedMemory;
+import carousel.api.internal.os.SystemCallException;
 import com.sun.jna.Native;
 import com.sun.jna.Pointer;
 import java.lang.invoke.MethodHandles;

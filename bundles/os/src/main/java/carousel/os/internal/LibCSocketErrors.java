@@ -1,7 +1,7 @@
 package carousel.os.internal;
 
-import carousel.api.os.SocketError;
-import carousel.api.os.SocketErrors;
+import carousel.api.internal.os.SocketError;
+import carousel.api.internal.os.SocketErrors;
 import com.sun.jna.Native;
 import com.sun.jna.Pointer;
 import org.slf4j.Logger;

@@ -1,6 +1,6 @@
 package carousel.os.internal;
 
-import carousel.api.transport.SocketMarks;
+import carousel.api.internal.SocketMarks;
 import com.sun.jna.Native;
 import com.sun.jna.NativeLibrary;
 import java.io.IOException;

@@ -1,7 +1,7 @@
 package carousel.os.internal;
 
-import carousel.api.os.SystemCallException;
-import carousel.api.os.VirtualInterfaces;
+import carousel.api.internal.os.SystemCallException;
+import carousel.api.internal.os.VirtualInterfaces;
 import com.sun.jna.Memory;
 import com.sun.jna.Native;
 import com.sun.jna.Pointer;

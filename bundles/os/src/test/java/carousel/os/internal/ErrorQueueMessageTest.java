@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
-import carousel.api.os.SocketError;
-import carousel.api.os.SocketError.Origin;
+import carousel.api.internal.os.SocketError;
+import carousel.api.internal.os.SocketError.Origin;
 import java.net.Inet6Address;
 import java.nio.ByteBuffer;
 import java.util.HexFormat;

@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
-import carousel.api.os.LocalDatagrams.LocalDatagramSocket;
-import carousel.api.os.SystemCallException;
+import carousel.api.internal.os.LocalDatagrams.LocalDatagramSocket;
+import carousel.api.internal.os.SystemCallException;
 import com.sun.jna.Library;
 import com.sun.jna.Native;
 import java.nio.charset.StandardCharsets;

@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import carousel.api.os.SystemCallException;
+import carousel.api.internal.os.SystemCallException;
 import com.sun.jna.Library;
 import com.sun.jna.Native;
 import java.net.UnixDomainSocketAddress;

@@ -4,9 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.abort;
 
-import carousel.api.os.ProcessControl.MemoryLimitException;
-import carousel.api.os.ProcessControl.SchedulingRefusedException;
-import carousel.api.os.SystemCallException;
+import carousel.api.internal.os.ProcessControl.MemoryLimitException;
+import carousel.api.internal.os.ProcessControl.SchedulingRefusedException;
+import carousel.api.internal.os.SystemCallException;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;

@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import carousel.api.os.SharedMemory.Region;
-import carousel.api.os.SystemCallException;
+import carousel.api.internal.os.SharedMemory.Region;
+import carousel.api.internal.os.SystemCallException;
 import com.sun.jna.Library;
 import com.sun.jna.Native;
 import com.sun.jna.Pointer;

@@ -3,8 +3,8 @@ package carousel.os.internal;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import carousel.api.os.SocketError;
-import carousel.api.os.SocketError.Origin;
+import carousel.api.internal.os.SocketError;
+import carousel.api.internal.os.SocketError.Origin;
 import com.sun.jna.Library;
 import com.sun.jna.Native;
 import com.sun.jna.ptr.IntByReference;

@@ -3,7 +3,7 @@ package carousel.os.internal;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
-import carousel.api.transport.SocketMarks;
+import carousel.api.internal.SocketMarks;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.StandardSocketOptions;

@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import carousel.api.os.SystemCallException;
-import carousel.api.os.Watchdogs;
+import carousel.api.internal.os.SystemCallException;
+import carousel.api.internal.os.Watchdogs;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;

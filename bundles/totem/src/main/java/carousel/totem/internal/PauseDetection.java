@@ -1,6 +1,7 @@
 package carousel.totem.internal;
 
-import carousel.api.log.Priority;
+import carousel.api.internal.knet.HeartbeatUser;
+import carousel.api.internal.log.Priority;
 import carousel.api.loop.LoopTimer;
 import carousel.totem.internal.wire.MessageType;
 import java.util.concurrent.TimeUnit;
@@ -64,9 +65,21 @@ final class PauseDetection {
         return isFlushing;
     }
 
+    /** Records the time early if the timer is due before the next heartbeat, which saves an idle node a wake-up. */
+    void afterHeartbeat() {
+        long nextHeartbeatNanos = context.loop.nanoTime() + HeartbeatUser.HEARTBEAT_NANOS;
+        if (record.isRunning() && nextHeartbeatNanos - recordedNanos >= TimeUnit.MILLISECONDS.toNanos(periodMillis())) {
+            record();
+        }
+    }
+
     private void record() {
         recordedNanos = context.loop.nanoTime();
         isFlushing = false;
-        context.start(record, Math.max(1, context.settings.tokenMillis() / RECORDS_PER_TOKEN));
+        context.start(record, periodMillis());
+    }
+
+    private long periodMillis() {
+        return Math.max(1, context.settings.tokenMillis() / RECORDS_PER_TOKEN);
     }
 }

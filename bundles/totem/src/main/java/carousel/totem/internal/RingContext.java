@@ -1,13 +1,13 @@
 package carousel.totem.internal;
 
 import carousel.api.internal.SubsystemLog;
+import carousel.api.internal.totem.RingStore;
+import carousel.api.internal.totem.TotemListener;
+import carousel.api.internal.totem.TotemNetwork;
 import carousel.api.loop.EventLoop;
 import carousel.api.loop.LoopTimer;
 import carousel.api.totem.RingCounter;
 import carousel.api.totem.RingId;
-import carousel.api.totem.RingStore;
-import carousel.api.totem.TotemListener;
-import carousel.api.totem.TotemNetwork;
 import carousel.api.totem.TotemSettings;
 import carousel.totem.internal.membership.DepartureLog;
 import carousel.totem.internal.message.FramePool;

@@ -2,20 +2,20 @@ package carousel.totem.internal;
 
 import carousel.api.internal.ForeignSenders;
 import carousel.api.internal.RingProgress;
+import carousel.api.internal.totem.FailoverSettings;
+import carousel.api.internal.totem.MessageGroup;
+import carousel.api.internal.totem.RingStore;
+import carousel.api.internal.totem.Totem;
+import carousel.api.internal.totem.TotemListener;
+import carousel.api.internal.totem.TotemNetwork;
 import carousel.api.loop.EventLoop;
 import carousel.api.loop.LoopTimer;
-import carousel.api.totem.FailoverSettings;
 import carousel.api.totem.FailoverStatus;
 import carousel.api.totem.Lease;
-import carousel.api.totem.MessageGroup;
 import carousel.api.totem.RingCounter;
 import carousel.api.totem.RingId;
 import carousel.api.totem.RingState;
 import carousel.api.totem.RingStatus;
-import carousel.api.totem.RingStore;
-import carousel.api.totem.Totem;
-import carousel.api.totem.TotemListener;
-import carousel.api.totem.TotemNetwork;
 import carousel.api.totem.TotemSettings;
 import carousel.api.totem.Votes;
 import carousel.totem.internal.membership.GatherReason;
@@ -258,6 +258,11 @@ public final class RingMember implements Totem, RingProgress, ForeignSenders {
     public void connectivityChanged() {
         states.leaseKeeper().peersChanged();
         states.failover().scheduleCheck();
+    }
+
+    @Override
+    public void afterHeartbeat() {
+        pauseDetection.afterHeartbeat();
     }
 
     @Override

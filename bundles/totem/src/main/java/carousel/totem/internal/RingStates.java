@@ -1,6 +1,6 @@
 package carousel.totem.internal;
 
-import carousel.api.log.Priority;
+import carousel.api.internal.log.Priority;
 import carousel.api.totem.RingCounter;
 import carousel.api.totem.RingId;
 import carousel.api.totem.RingState;

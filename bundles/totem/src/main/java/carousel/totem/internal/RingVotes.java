@@ -1,6 +1,6 @@
 package carousel.totem.internal;
 
-import carousel.api.totem.FailoverSettings;
+import carousel.api.internal.totem.FailoverSettings;
 import carousel.api.totem.Votes;
 import carousel.api.totem.Votes.Rule;
 import java.util.HashMap;

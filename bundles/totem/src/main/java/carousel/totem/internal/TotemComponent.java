@@ -1,11 +1,11 @@
 package carousel.totem.internal;
 
+import carousel.api.internal.totem.RingStore;
+import carousel.api.internal.totem.Totem;
+import carousel.api.internal.totem.TotemFactory;
+import carousel.api.internal.totem.TotemListener;
+import carousel.api.internal.totem.TotemNetwork;
 import carousel.api.loop.EventLoop;
-import carousel.api.totem.RingStore;
-import carousel.api.totem.Totem;
-import carousel.api.totem.TotemFactory;
-import carousel.api.totem.TotemListener;
-import carousel.api.totem.TotemNetwork;
 import carousel.api.totem.TotemSettings;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.ConfigurationPolicy;

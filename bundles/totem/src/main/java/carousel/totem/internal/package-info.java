@@ -1,6 +1,6 @@
 /**
  * Implements the Totem single-ring protocol and message packing. Rule ids such as T-9 refer to
- * docs/protocol/totem-protocol.md.
+ * bundles/totem/spec/totem-protocol.md.
  */
 @NullMarked
 package carousel.totem.internal;

@@ -1,9 +1,9 @@
 package carousel.totem.internal;
 
+import carousel.api.internal.totem.RingStore;
+import carousel.api.internal.totem.TotemListener;
+import carousel.api.internal.totem.TotemNetwork;
 import carousel.api.loop.EventLoop;
-import carousel.api.totem.RingStore;
-import carousel.api.totem.TotemListener;
-import carousel.api.totem.TotemNetwork;
 import carousel.api.totem.TotemSettings;
 import carousel.api.totem.Votes;
 

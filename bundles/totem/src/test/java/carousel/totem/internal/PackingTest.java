@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import carousel.api.totem.MessageGroup;
+import carousel.api.internal.totem.MessageGroup;
 import carousel.api.totem.RingId;
 import carousel.totem.internal.message.DatagramFrame;
 import carousel.totem.internal.message.FramePool;

@@ -2,6 +2,7 @@ package carousel.totem.internal;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import carousel.api.internal.knet.HeartbeatUser;
 import carousel.api.totem.RingState;
 import carousel.api.totem.TotemSettings;
 import carousel.itest.doubles.ManualLoop;
@@ -10,6 +11,8 @@ import carousel.totem.internal.wire.MessageType;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class PauseDetectionTest {
     private static final TotemSettings SETTINGS = TotemSettings.defaults(1, 1000);
@@ -58,6 +61,34 @@ class PauseDetectionTest {
         for (MessageType type : MessageType.values()) {
             assertEquals(false, isDiscarded(type));
         }
+    }
+
+    /** Runs heartbeats for a minute, each 1 ms late as on a real host, and returns how often a timer fired in between. */
+    private int ownWakeUpsAmongHeartbeats() {
+        int wakeUps = 0;
+        for (int heartbeat = 0; heartbeat < 300; heartbeat++) {
+            long dueNanos = loop.nanoTime() + HeartbeatUser.HEARTBEAT_NANOS + 1_000_000;
+            while (loop.expireNext(dueNanos - loop.nanoTime())) {
+                wakeUps++;
+            }
+            loop.advanceNanos(dueNanos - loop.nanoTime());
+            detection.afterHeartbeat();
+        }
+        return wakeUps;
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {3000, 3650, 10_000})
+    void P1_sharesTheHeartbeatsWakeUpsAndStillDetectsAPause(long tokenMillis) {
+        recording.context().settings = TotemSettings.defaults(1, tokenMillis);
+        detection.start();
+        assertEquals(0, ownWakeUpsAmongHeartbeats());
+        loop.advanceMillis(2 * tokenMillis);
+        assertEquals(false, isDiscarded(MessageType.JOIN), "the timer takes over when the heartbeats end");
+
+        assertEquals(true, ownWakeUpsAmongHeartbeats() <= 1);
+        loop.sleepMillis(tokenMillis / 2 + 1);
+        assertEquals(true, isDiscarded(MessageType.JOIN));
     }
 
     @Test

@@ -3,8 +3,8 @@ package carousel.totem.internal;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import carousel.api.totem.MessageGroup;
-import carousel.api.totem.Totem;
+import carousel.api.internal.totem.MessageGroup;
+import carousel.api.internal.totem.Totem;
 import carousel.api.totem.TotemSettings;
 import carousel.totem.internal.wire.Mcast;
 import java.nio.ByteBuffer;

@@ -1,11 +1,11 @@
 package carousel.totem.internal;
 
+import carousel.api.internal.totem.ConfigurationChange;
+import carousel.api.internal.totem.MessageGroup;
+import carousel.api.internal.totem.RingStore;
+import carousel.api.internal.totem.TotemListener;
+import carousel.api.internal.totem.TotemNetwork;
 import carousel.api.loop.EventLoop;
-import carousel.api.totem.ConfigurationChange;
-import carousel.api.totem.MessageGroup;
-import carousel.api.totem.RingStore;
-import carousel.api.totem.TotemListener;
-import carousel.api.totem.TotemNetwork;
 import carousel.api.totem.TotemSettings;
 import carousel.itest.doubles.ManualLoop;
 import java.nio.ByteBuffer;

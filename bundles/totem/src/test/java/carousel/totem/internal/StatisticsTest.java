@@ -3,7 +3,7 @@ package carousel.totem.internal;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import carousel.api.totem.MessageGroup;
+import carousel.api.internal.totem.MessageGroup;
 import carousel.api.totem.RingCounter;
 import carousel.api.totem.TotemSettings;
 import carousel.totem.internal.token.TokenTimes;

@@ -3,11 +3,11 @@ package carousel.totem.internal;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import carousel.api.totem.ConfigurationChange;
-import carousel.api.totem.MessageGroup;
-import carousel.api.totem.RingStore;
-import carousel.api.totem.TotemListener;
-import carousel.api.totem.TotemNetwork;
+import carousel.api.internal.totem.ConfigurationChange;
+import carousel.api.internal.totem.MessageGroup;
+import carousel.api.internal.totem.RingStore;
+import carousel.api.internal.totem.TotemListener;
+import carousel.api.internal.totem.TotemNetwork;
 import carousel.api.totem.TotemSettings;
 import carousel.itest.doubles.ManualLoop;
 import carousel.totem.internal.token.TokenPacing;

@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import carousel.api.totem.FailoverSettings;
-import carousel.api.totem.MessageGroup;
+import carousel.api.internal.totem.FailoverSettings;
+import carousel.api.internal.totem.MessageGroup;
 import carousel.api.totem.TotemSettings;
 import carousel.totem.internal.wire.MessageType;
 import carousel.totem.internal.wire.OrfToken;

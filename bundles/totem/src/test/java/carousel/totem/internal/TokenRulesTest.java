@@ -3,7 +3,7 @@ package carousel.totem.internal;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import carousel.api.totem.MessageGroup;
+import carousel.api.internal.totem.MessageGroup;
 import carousel.api.totem.RingState;
 import carousel.api.totem.TotemSettings;
 import carousel.itest.doubles.ChangedSettings;

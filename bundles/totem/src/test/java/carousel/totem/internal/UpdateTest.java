@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import carousel.api.totem.MessageGroup;
+import carousel.api.internal.totem.MessageGroup;
 import carousel.api.totem.RingState;
 import carousel.api.totem.TotemSettings;
 import carousel.itest.doubles.ChangedSettings;

@@ -1,6 +1,6 @@
 package carousel.totemudp.internal;
 
-import carousel.api.config.AddressText;
+import carousel.api.internal.config.AddressText;
 import java.net.Inet6Address;
 import java.net.InetSocketAddress;
 import org.jspecify.annotations.Nullable;

@@ -1,10 +1,10 @@
 package carousel.totemudp.internal;
 
-import carousel.api.config.AddressText;
+import carousel.api.internal.SocketMarks;
 import carousel.api.internal.SubsystemLog;
+import carousel.api.internal.config.AddressText;
 import carousel.api.loop.EventLoop;
 import carousel.api.process.ThreadPools;
-import carousel.api.transport.SocketMarks;
 import carousel.loop.PacketBatches;
 import java.io.IOException;
 import java.net.Inet6Address;

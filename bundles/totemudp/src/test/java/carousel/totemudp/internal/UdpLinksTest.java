@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import carousel.api.config.ClusterConfiguration;
 import carousel.api.config.NodeConfiguration;
-import carousel.api.knet.KnetListener;
-import carousel.api.knet.LinkSettings;
+import carousel.api.internal.knet.KnetListener;
+import carousel.api.internal.knet.LinkSettings;
 import carousel.api.knet.LinkStatus;
 import carousel.itest.doubles.KeyOnlyConfiguration;
 import carousel.itest.doubles.ManualLoop;
@@ -16,6 +16,7 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -42,7 +43,7 @@ class UdpLinksTest {
         ClusterConfiguration file = KeyOnlyConfiguration.of(
                 Path.of("corosync.conf"),
                 Map.of("totem.transport", "udpu"),
-                List.of(new NodeConfiguration(1, "node1", new TreeMap<>())));
+                List.of(new NodeConfiguration(1, "node1", new TreeMap<>(), Collections.emptySortedMap())));
         ClusterConfiguration configuration = file.withKnet(file.knet().withAccessLists(accessLists));
         UdpLinks links = new UdpLinks(
                 configuration,

@@ -1,12 +1,12 @@
 package carousel.ipc.internal.cpg;
 
 import carousel.api.cpg.Cpg;
+import carousel.api.internal.os.SharedMemory;
 import carousel.api.ipc.IpcClient;
 import carousel.api.ipc.IpcService;
 import carousel.api.ipc.IpcSession;
 import carousel.api.node.Node;
 import carousel.api.node.NodeStatus;
-import carousel.api.os.SharedMemory;
 import carousel.ipc.internal.message.ClientQuota;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;

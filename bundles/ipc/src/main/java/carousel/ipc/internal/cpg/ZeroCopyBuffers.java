@@ -2,8 +2,8 @@ package carousel.ipc.internal.cpg;
 
 import carousel.api.CorosyncException;
 import carousel.api.CorosyncStatus;
-import carousel.api.os.SharedMemory;
-import carousel.api.os.SharedMemory.Region;
+import carousel.api.internal.os.SharedMemory;
+import carousel.api.internal.os.SharedMemory.Region;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;

@@ -1,9 +1,9 @@
 package carousel.ipc.internal.quorum;
 
 import carousel.api.CorosyncStatus;
+import carousel.api.internal.DirectQuorumListener;
 import carousel.api.ipc.IpcClient;
 import carousel.api.ipc.IpcSession;
-import carousel.api.quorum.DirectQuorumListener;
 import carousel.api.quorum.MembershipChange;
 import carousel.api.quorum.Quorum;
 import carousel.api.quorum.QuorumListener;

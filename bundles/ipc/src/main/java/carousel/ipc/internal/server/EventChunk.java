@@ -1,6 +1,6 @@
 package carousel.ipc.internal.server;
 
-import carousel.api.os.SharedMemory.Region;
+import carousel.api.internal.os.SharedMemory.Region;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import org.jspecify.annotations.Nullable;

@@ -2,10 +2,10 @@ package carousel.ipc.internal.server;
 
 import carousel.api.CorosyncException;
 import carousel.api.CorosyncStatus;
+import carousel.api.internal.os.LocalSockets;
+import carousel.api.internal.os.SharedMemory;
 import carousel.api.loop.EventLoop;
 import carousel.api.node.Node;
-import carousel.api.os.LocalSockets;
-import carousel.api.os.SharedMemory;
 import carousel.loop.NettyEventLoop;
 import carousel.text.value.Booleans;
 import io.netty.channel.epoll.Epoll;

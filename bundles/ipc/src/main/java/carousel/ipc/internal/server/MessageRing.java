@@ -1,7 +1,7 @@
 package carousel.ipc.internal.server;
 
-import carousel.api.os.SharedMemory;
-import carousel.api.os.SharedMemory.Region;
+import carousel.api.internal.os.SharedMemory;
+import carousel.api.internal.os.SharedMemory.Region;
 import java.io.IOException;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;

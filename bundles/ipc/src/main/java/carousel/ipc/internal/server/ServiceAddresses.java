@@ -1,6 +1,6 @@
 package carousel.ipc.internal.server;
 
-import carousel.api.os.LocalSockets;
+import carousel.api.internal.os.LocalSockets;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

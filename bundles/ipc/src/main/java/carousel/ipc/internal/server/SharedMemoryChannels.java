@@ -1,6 +1,6 @@
 package carousel.ipc.internal.server;
 
-import carousel.api.os.SharedMemory;
+import carousel.api.internal.os.SharedMemory;
 import java.io.IOException;
 import java.net.ProtocolException;
 import java.nio.ByteBuffer;

@@ -1,8 +1,8 @@
 package carousel.ipc.internal.server;
 
-import carousel.api.os.LocalSockets;
-import carousel.api.os.SharedMemory;
-import carousel.api.os.SharedMemory.Region;
+import carousel.api.internal.os.LocalSockets;
+import carousel.api.internal.os.SharedMemory;
+import carousel.api.internal.os.SharedMemory.Region;
 import carousel.common.log.Futures;
 import carousel.loop.NettyEventLoop;
 import io.netty.buffer.ByteBuf;

@@ -6,7 +6,7 @@ import carousel.api.CorosyncStatus;
 import carousel.api.cpg.Cpg;
 import carousel.api.cpg.GroupMember;
 import carousel.api.cpg.GroupName;
-import carousel.api.os.SharedMemory;
+import carousel.api.internal.os.SharedMemory;
 import carousel.ipc.internal.message.ClientQuota;
 import carousel.ipc.internal.message.FakeClient;
 import java.lang.reflect.Proxy;

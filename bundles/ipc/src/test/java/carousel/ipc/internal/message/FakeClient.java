@@ -103,4 +103,7 @@ public final class FakeClient implements IpcClient {
     public void close() {
         open = false;
     }
+
+    @Override
+    public void setFlowGroup(Object key) {}
 }

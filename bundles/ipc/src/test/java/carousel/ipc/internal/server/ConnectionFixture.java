@@ -3,10 +3,10 @@ package carousel.ipc.internal.server;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import carousel.api.CorosyncStatus;
+import carousel.api.internal.os.RegionPool;
 import carousel.api.ipc.IpcClient;
 import carousel.api.ipc.IpcService;
 import carousel.api.ipc.IpcSession;
-import carousel.api.os.RegionPool;
 import carousel.itest.doubles.FakeAllocator;
 import carousel.itest.doubles.ManualLoop;
 import java.net.ProtocolException;

@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import carousel.api.os.RegionPool;
-import carousel.api.os.SharedMemory.Region;
+import carousel.api.internal.os.RegionPool;
+import carousel.api.internal.os.SharedMemory.Region;
 import carousel.itest.doubles.FakeAllocator;
 import carousel.itest.doubles.ManualLoop;
 import java.io.IOException;

@@ -8,7 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import carousel.api.os.SharedMemory;
+import carousel.api.internal.os.SharedMemory;
 import carousel.itest.doubles.Seeds;
 import carousel.os.internal.LibCSharedMemory;
 import com.fasterxml.jackson.databind.JsonNode;
@@ -197,6 +197,11 @@ class MessageRingTest {
 
     /** Memory of a machine with larger pages than this one's. */
     private record MemoryOfPages(int pageBytes) implements SharedMemory {
+        @Override
+        public Region allocate(int sizeBytes) throws IOException {
+            throw new IOException("This double has no private memory.");
+        }
+
         private static final SharedMemory REAL = new LibCSharedMemory();
 
         @Override

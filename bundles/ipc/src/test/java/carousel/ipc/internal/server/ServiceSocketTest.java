@@ -5,10 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import carousel.api.internal.os.LocalSockets;
+import carousel.api.internal.os.SharedMemory;
 import carousel.api.ipc.IpcService;
 import carousel.api.node.Node;
-import carousel.api.os.LocalSockets;
-import carousel.api.os.SharedMemory;
 import carousel.loop.NettyEventLoop;
 import carousel.os.internal.LibCLocalSockets;
 import io.netty.channel.EventLoopGroup;

@@ -1,12 +1,12 @@
 package carousel.knet.internal.connectivity;
 
-import carousel.api.diagnosis.Problem;
 import carousel.api.internal.RingCandidates;
-import carousel.api.knet.Connectivity;
-import carousel.api.knet.ConnectivitySettings;
+import carousel.api.internal.diagnosis.Problem;
+import carousel.api.internal.knet.Connectivity;
+import carousel.api.internal.knet.ConnectivitySettings;
+import carousel.api.internal.knet.HeartbeatUser;
+import carousel.api.internal.knet.KnetListener;
 import carousel.api.knet.ConnectivityView;
-import carousel.api.knet.HeartbeatUser;
-import carousel.api.knet.KnetListener;
 import carousel.api.knet.NodeReport;
 import carousel.api.knet.PeerKind;
 import carousel.api.knet.Route;

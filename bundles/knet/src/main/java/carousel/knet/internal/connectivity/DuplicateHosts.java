@@ -1,8 +1,8 @@
 package carousel.knet.internal.connectivity;
 
-import carousel.api.diagnosis.Problem;
+import carousel.api.internal.NodeNames;
 import carousel.api.internal.SubsystemLog;
-import carousel.api.node.NodeNames;
+import carousel.api.internal.diagnosis.Problem;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

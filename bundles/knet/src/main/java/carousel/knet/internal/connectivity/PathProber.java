@@ -1,6 +1,6 @@
 package carousel.knet.internal.connectivity;
 
-import carousel.api.knet.ConnectivitySettings;
+import carousel.api.internal.knet.ConnectivitySettings;
 import carousel.api.knet.PeerKind;
 import carousel.knet.internal.link.ControlSender;
 import carousel.knet.internal.link.HostTable;
@@ -16,7 +16,7 @@ final class PathProber {
     /** A periodic probe skips a path that was pinged within this time for any other reason. */
     static final long MIN_PING_GAP_NANOS = ConnectivityMonitor.TICK_NANOS / 2;
 
-    /** A Corosync or older Carousel peer that has been silent for longer than this is assumed to be stopped. */
+    /** A peer that sends no reports and has been silent for longer than this is assumed to be stopped. */
     private static final long STOPPED_NANOS = 60_000_000_000L;
 
     /** Repeated probes of responsive peers are this far apart on average, whatever the size of the cluster. */
@@ -111,7 +111,7 @@ final class PathProber {
 
     /**
      * Returns whether extra pings may be used to bring a failed link to this host up within a few round trips. They are
-     * not used while another link to the host works. They are also not used while Corosync or older Carousel peers run,
+     * not used while another link to the host works. They are also not used while peers that send no reports run,
      * because those peers recover their links more slowly, and the ring would stall until they have. A short
      * planned outage is an exception, because both nodes are still in the ring.
      */
@@ -126,7 +126,7 @@ final class PathProber {
             return false;
         }
         for (PeerHost other : hosts.all()) {
-            boolean isSlower = other.kind() == PeerKind.COROSYNC || other.kind() == PeerKind.OLDER_CAROUSEL;
+            boolean isSlower = other.kind() == PeerKind.COROSYNC || other.kind() == PeerKind.CAROUSEL_WITHOUT_REPORTS;
             if (isSlower && other.silence.wallNanos(now) < STOPPED_NANOS) {
                 return false;
             }

@@ -1,6 +1,6 @@
 package carousel.knet.internal.connectivity;
 
-import carousel.api.knet.HeartbeatUser;
+import carousel.api.internal.knet.HeartbeatUser;
 import carousel.knet.internal.link.HostTable;
 import carousel.knet.internal.link.PeerHost;
 

@@ -3,8 +3,8 @@ package carousel.knet.internal.connectivity;
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static java.util.concurrent.TimeUnit.NANOSECONDS;
 
-import carousel.api.knet.ConnectivitySettings;
-import carousel.api.knet.Knet;
+import carousel.api.internal.knet.ConnectivitySettings;
+import carousel.api.internal.knet.Knet;
 import carousel.api.knet.NodeReport;
 import carousel.api.knet.PathReport;
 import carousel.api.knet.PathState;

@@ -1,5 +1,5 @@
 /**
- * Carousel's additions to knet, which {@code docs/protocol/knet-connectivity.md} specifies.
+ * Carousel's additions to knet, which {@code bundles/knet/spec/knet-connectivity.md} specifies.
  *
  * <p>{@code ConnectivityMonitor} drives the parts: {@code PathProber} pings suspect links, {@code Router} moves traffic
  * to another link or a relay, {@code Reporter} sends this node's measurements, and {@code PeerReports} stores those of

@@ -2,7 +2,7 @@ package carousel.knet.internal.crypto;
 
 import carousel.api.crypto.CryptoProvider;
 import carousel.api.crypto.CryptoSettings;
-import carousel.api.knet.Knet;
+import carousel.api.internal.knet.Knet;
 import carousel.knet.internal.SettingsCheck;
 import carousel.knet.internal.provider.ProviderFailures;
 import java.nio.ByteBuffer;

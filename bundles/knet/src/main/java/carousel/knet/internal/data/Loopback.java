@@ -1,6 +1,6 @@
 package carousel.knet.internal.data;
 
-import carousel.api.knet.KnetListener;
+import carousel.api.internal.knet.KnetListener;
 import carousel.api.knet.LinkStatistics;
 import carousel.api.knet.LinkStatus;
 import carousel.api.knet.TrafficStatistics;

@@ -1,7 +1,7 @@
 package carousel.knet.internal.data;
 
+import carousel.api.internal.knet.Knet;
 import carousel.api.knet.ChannelListener;
-import carousel.api.knet.Knet;
 import org.jspecify.annotations.Nullable;
 
 /** The open channels other than the ring's. */

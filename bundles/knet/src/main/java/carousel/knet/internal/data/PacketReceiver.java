@@ -1,10 +1,10 @@
 package carousel.knet.internal.data;
 
 import carousel.api.internal.SubsystemLog;
+import carousel.api.internal.knet.Knet;
+import carousel.api.internal.knet.KnetListener;
 import carousel.api.knet.ChannelListener;
 import carousel.api.knet.DropReason;
-import carousel.api.knet.Knet;
-import carousel.api.knet.KnetListener;
 import carousel.api.loop.EventLoop;
 import carousel.common.log.LogLimiter;
 import carousel.knet.internal.CurrentSettings;

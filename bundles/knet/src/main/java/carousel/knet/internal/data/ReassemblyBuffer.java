@@ -1,6 +1,6 @@
 package carousel.knet.internal.data;
 
-import carousel.api.knet.Knet;
+import carousel.api.internal.knet.Knet;
 import carousel.knet.internal.wire.Data;
 import carousel.knet.internal.wire.PacketCheck;
 import java.nio.ByteBuffer;

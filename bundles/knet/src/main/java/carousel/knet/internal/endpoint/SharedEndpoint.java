@@ -1,7 +1,7 @@
 package carousel.knet.internal.endpoint;
 
-import carousel.api.config.AddressText;
 import carousel.api.internal.SubsystemLog;
+import carousel.api.internal.config.AddressText;
 import carousel.api.loop.EventLoop;
 import carousel.api.loop.LoopTimer;
 import carousel.api.transport.LinkKeys;
@@ -349,13 +349,6 @@ final class SharedEndpoint implements LinkEndpoint, TransportListener {
             LOG.debug("transport: {} is unreachable: {}", link, reason);
             link.reportedUnreachable = true;
         }
-    }
-
-    @Override
-    @Deprecated
-    @SuppressWarnings("InlineMeSuggester") // transports built for earlier releases call this method
-    public void refused(TransportLink transportLink, String reason) {
-        portClosed(transportLink, reason);
     }
 
     @Override

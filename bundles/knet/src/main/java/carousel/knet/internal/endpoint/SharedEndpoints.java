@@ -1,6 +1,6 @@
 package carousel.knet.internal.endpoint;
 
-import carousel.api.knet.LinkSettings;
+import carousel.api.internal.knet.LinkSettings;
 import carousel.api.loop.EventLoop;
 import carousel.api.transport.LinkKeys;
 import carousel.api.transport.TransportProvider;

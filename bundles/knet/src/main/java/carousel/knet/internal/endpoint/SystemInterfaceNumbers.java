@@ -1,6 +1,6 @@
 package carousel.knet.internal.endpoint;
 
-import carousel.api.config.AddressText;
+import carousel.api.internal.config.AddressText;
 import java.io.IOException;
 import java.net.Inet6Address;
 import java.net.NetworkInterface;

@@ -1,6 +1,6 @@
 package carousel.knet.internal.link;
 
-import carousel.api.knet.AccessRule;
+import carousel.api.internal.knet.AccessRule;
 import java.net.InetAddress;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

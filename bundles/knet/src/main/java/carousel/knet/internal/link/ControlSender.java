@@ -1,7 +1,7 @@
 package carousel.knet.internal.link;
 
+import carousel.api.internal.knet.HeartbeatUser;
 import carousel.api.knet.DropReason;
-import carousel.api.knet.HeartbeatUser;
 import carousel.api.knet.Route;
 import carousel.api.loop.EventLoop;
 import carousel.knet.internal.HandleCounters;

@@ -1,6 +1,7 @@
 package carousel.knet.internal.link;
 
-import carousel.api.knet.HeartbeatUser;
+import carousel.api.internal.knet.HeartbeatUser;
+import carousel.api.internal.knet.KnetListener;
 import carousel.api.loop.EventLoop;
 import carousel.api.loop.LoopTimer;
 import carousel.api.transport.TransportLink;
@@ -22,6 +23,7 @@ public final class HeartbeatTimer {
     private final ControlSender control;
     private final Compression compression;
     private final ConnectivityMonitor monitor;
+    private final KnetListener listener;
     private final LoopTimer timer;
     private int ticksToAdjustment = TICKS_PER_ADJUSTMENT;
 
@@ -31,7 +33,9 @@ public final class HeartbeatTimer {
             LinkStates linkStates,
             ControlSender control,
             Compression compression,
-            ConnectivityMonitor monitor) {
+            ConnectivityMonitor monitor,
+            KnetListener listener) {
+        this.listener = listener;
         this.monitor = monitor;
         this.loop = loop;
         this.hosts = hosts;
@@ -78,6 +82,7 @@ public final class HeartbeatTimer {
             }
         }
         monitor.heartbeat();
+        listener.afterHeartbeat();
     }
 
     /**

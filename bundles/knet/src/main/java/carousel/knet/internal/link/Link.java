@@ -1,7 +1,7 @@
 package carousel.knet.internal.link;
 
-import carousel.api.knet.AccessRule;
-import carousel.api.knet.LinkSettings;
+import carousel.api.internal.knet.AccessRule;
+import carousel.api.internal.knet.LinkSettings;
 import carousel.api.knet.LinkStatus;
 import carousel.api.knet.PathState;
 import carousel.api.transport.TransportLink;

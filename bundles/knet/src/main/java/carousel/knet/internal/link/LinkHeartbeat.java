@@ -1,7 +1,7 @@
 package carousel.knet.internal.link;
 
-import carousel.api.knet.HeartbeatUser;
-import carousel.api.knet.LinkSettings;
+import carousel.api.internal.knet.HeartbeatUser;
+import carousel.api.internal.knet.LinkSettings;
 
 /**
  * The heartbeat state of one link: when the next ping is due, the latency, and the timeout after which the link is down

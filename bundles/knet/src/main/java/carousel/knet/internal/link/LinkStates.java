@@ -1,7 +1,7 @@
 package carousel.knet.internal.link;
 
 import carousel.api.internal.SubsystemLog;
-import carousel.api.knet.KnetListener;
+import carousel.api.internal.knet.KnetListener;
 import carousel.api.knet.LinkPolicy;
 import carousel.api.loop.EventLoop;
 import carousel.knet.internal.CurrentSettings;

@@ -1,6 +1,6 @@
 package carousel.knet.internal.link;
 
-import carousel.api.knet.Knet;
+import carousel.api.internal.knet.Knet;
 import carousel.api.knet.LinkPolicy;
 import carousel.api.knet.PeerKind;
 import carousel.api.knet.Route;

@@ -1,6 +1,6 @@
 package carousel.knet.internal.wire;
 
-import carousel.api.knet.HeartbeatUser;
+import carousel.api.internal.knet.HeartbeatUser;
 import carousel.api.knet.PeerKind;
 import java.nio.ByteBuffer;
 
@@ -126,7 +126,7 @@ public final class Ping {
         if (!isFromCarousel(buffer, at)) {
             return PeerKind.COROSYNC;
         }
-        return buffer.get(at + LEVEL_OFFSET) >= LEVEL ? PeerKind.CAROUSEL : PeerKind.OLDER_CAROUSEL;
+        return buffer.get(at + LEVEL_OFFSET) >= LEVEL ? PeerKind.CAROUSEL : PeerKind.CAROUSEL_WITHOUT_REPORTS;
     }
 
     /** Returns the seconds of the sender's timestamp. */

@@ -1,7 +1,7 @@
 package carousel.knet.internal.wire;
 
-import carousel.api.knet.Connectivity;
-import carousel.api.knet.Knet;
+import carousel.api.internal.knet.Connectivity;
+import carousel.api.internal.knet.Knet;
 import carousel.api.knet.PathReport;
 import carousel.api.knet.PathState;
 import carousel.api.knet.PeerKind;
@@ -38,7 +38,7 @@ public final class Report {
 
     // The position in each list is the code on the wire.
     private static final List<PeerKind> KINDS =
-            List.of(PeerKind.UNKNOWN, PeerKind.COROSYNC, PeerKind.OLDER_CAROUSEL, PeerKind.CAROUSEL);
+            List.of(PeerKind.UNKNOWN, PeerKind.COROSYNC, PeerKind.CAROUSEL_WITHOUT_REPORTS, PeerKind.CAROUSEL);
     private static final List<Route> ROUTES = List.of(Route.NONE, Route.DIRECT, Route.RELAYED);
     private static final List<PathState> STATES =
             List.of(PathState.UP, PathState.RECEIVE_ONLY, PathState.SILENT, PathState.DISABLED);

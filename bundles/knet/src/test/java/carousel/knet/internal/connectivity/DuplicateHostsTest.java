@@ -2,7 +2,7 @@ package carousel.knet.internal.connectivity;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import carousel.api.diagnosis.Problem;
+import carousel.api.internal.diagnosis.Problem;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;

@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import carousel.api.knet.Connectivity;
+import carousel.api.internal.knet.Connectivity;
 import carousel.api.knet.KnetSettings;
 import carousel.api.knet.NodeReport;
 import carousel.itest.doubles.VirtualNetwork;

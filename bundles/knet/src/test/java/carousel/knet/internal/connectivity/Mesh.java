@@ -1,11 +1,11 @@
 package carousel.knet.internal.connectivity;
 
-import carousel.api.knet.Connectivity;
-import carousel.api.knet.ConnectivitySettings;
-import carousel.api.knet.Knet;
-import carousel.api.knet.KnetListener;
+import carousel.api.internal.knet.Connectivity;
+import carousel.api.internal.knet.ConnectivitySettings;
+import carousel.api.internal.knet.Knet;
+import carousel.api.internal.knet.KnetListener;
+import carousel.api.internal.knet.LinkSettings;
 import carousel.api.knet.KnetSettings;
-import carousel.api.knet.LinkSettings;
 import carousel.api.knet.LinkStatus;
 import carousel.api.knet.PeerReport;
 import carousel.api.loop.EventLoop;

@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import carousel.api.knet.HeartbeatUser;
+import carousel.api.internal.knet.HeartbeatUser;
 import carousel.api.knet.Route;
 import carousel.knet.internal.wire.Ping;
 import carousel.knet.internal.wire.Relay;

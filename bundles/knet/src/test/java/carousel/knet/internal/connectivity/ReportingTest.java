@@ -5,11 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import carousel.api.knet.Connectivity;
-import carousel.api.knet.ConnectivitySettings;
+import carousel.api.internal.knet.Connectivity;
+import carousel.api.internal.knet.ConnectivitySettings;
+import carousel.api.internal.knet.LinkSettings;
 import carousel.api.knet.DropReason;
 import carousel.api.knet.KnetSettings;
-import carousel.api.knet.LinkSettings;
 import carousel.api.knet.LinkStatistics;
 import carousel.api.knet.NodeReport;
 import carousel.api.knet.PathState;
@@ -83,7 +83,8 @@ class ReportingTest {
         mesh.runStalled(10_000);
         assertEquals(Route.RELAYED, mesh.node(1).connectivity.route(2));
         assertEquals(Route.NONE, mesh.node(1).connectivity.route(4));
-        assertEquals(PeerKind.OLDER_CAROUSEL, mesh.node(1).report(3, 4).kind());
+        assertEquals(
+                PeerKind.CAROUSEL_WITHOUT_REPORTS, mesh.node(1).report(3, 4).kind());
         assertEquals(
                 List.of(Header.TYPE_PING, Header.TYPE_PONG, Header.TYPE_PMTUD, Header.TYPE_PMTUD_REPLY),
                 mesh.network.sent.stream()
@@ -97,12 +98,12 @@ class ReportingTest {
 
     @ParameterizedTest
     @ValueSource(longs = {0, -3_000_000_123L, 123_456_789_012_345_678L})
-    void capabilityDoesNotChangeTheTimeThatOlderNodesReadFromAPing(long nanoTime) {
+    void capabilityDoesNotChangeTheTimeInAPing(long nanoTime) {
         ByteBuffer ping = ByteBuffer.allocate(Ping.LENGTH);
         Ping.put(ping, 0, 1, 0, nanoTime, 0, true);
         assertEquals(PeerKind.COROSYNC, Ping.senderKind(ping, 0));
         Ping.putCarouselMark(ping, 0);
-        assertEquals(PeerKind.OLDER_CAROUSEL, Ping.senderKind(ping, 0));
+        assertEquals(PeerKind.CAROUSEL_WITHOUT_REPORTS, Ping.senderKind(ping, 0));
         Ping.putCapability(ping, 0);
         assertEquals(PeerKind.CAROUSEL, Ping.senderKind(ping, 0));
         long allEightBytes = Long.reverseBytes(ping.getLong(Ping.TIME_OFFSET));

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import carousel.api.knet.ConnectivitySettings;
+import carousel.api.internal.knet.ConnectivitySettings;
 import carousel.api.knet.DropReason;
 import carousel.api.knet.KnetSettings;
 import carousel.api.knet.PathState;

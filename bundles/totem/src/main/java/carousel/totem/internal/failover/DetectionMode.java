@@ -1,6 +1,6 @@
 package carousel.totem.internal.failover;
 
-import carousel.api.knet.Connectivity;
+import carousel.api.internal.knet.Connectivity;
 import carousel.totem.internal.NodeSet;
 import carousel.totem.internal.RingContext;
 
@@ -47,7 +47,7 @@ public final class DetectionMode {
 
     boolean areAllCurrent(NodeSet ring) {
         for (int i = 0; i < ring.size(); i++) {
-            if (ring.get(i) != context.nodeId && peers.isLegacy(ring.get(i))) {
+            if (ring.get(i) != context.nodeId && peers.usesCorosyncDetection(ring.get(i))) {
                 return false;
             }
         }
@@ -56,10 +56,10 @@ public final class DetectionMode {
 
     /** Returns whether U-2 applies now. The ring being formed counts too, because others may have installed it. */
     boolean isFast() {
-        return mayShortenTimeouts() && hasNoLegacyMember();
+        return mayShortenTimeouts() && hasNoMemberWithCorosyncDetection();
     }
 
-    boolean hasNoLegacyMember() {
+    boolean hasNoMemberWithCorosyncDetection() {
         return areAllCurrent(context.members) && areAllCurrent(context.newMembers);
     }
 }

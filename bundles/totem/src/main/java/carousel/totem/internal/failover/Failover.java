@@ -1,7 +1,7 @@
 package carousel.totem.internal.failover;
 
+import carousel.api.internal.totem.FailoverSettings;
 import carousel.api.loop.LoopTimer;
-import carousel.api.totem.FailoverSettings;
 import carousel.api.totem.FailoverStatus;
 import carousel.api.totem.FailoverStatus.Mode;
 import carousel.api.totem.NodeFault.Kind;
@@ -301,7 +301,7 @@ public final class Failover {
         pausedNanos += latenessNanos;
         longestPauseNanos = Math.max(longestPauseNanos, latenessNanos);
         quality.paused(latenessNanos);
-        isTokenHeartbeat = mode.hasNoLegacyMember();
+        isTokenHeartbeat = mode.hasNoMemberWithCorosyncDetection();
         boolean mayLoseMessage = isMessageStuck && !gap.isFaultOfAnotherSender() && !gap.isFaultOfAnotherReceiver();
         quality.update(isStalled() || isMessageStuck, mayLoseMessage, membership.expectedMembers());
         readReleases();
@@ -355,7 +355,7 @@ public final class Failover {
 
     private void updateQuarantine() {
         quarantine.requestedReleases().toList().forEach(readmission::forget);
-        // A legacy node would bring a quarantined node back into the ring.
+        // A node with Corosync's detection would bring a quarantined node back into the ring.
         readmission.update(peers.settings().quarantineMillis() > 0
                 && !isQuorumDenied
                 && peers.isMajority(context.members)
@@ -467,7 +467,7 @@ public final class Failover {
             return;
         }
         isQuorumDenied = false;
-        isTokenHeartbeat = mode.hasNoLegacyMember();
+        isTokenHeartbeat = mode.hasNoMemberWithCorosyncDetection();
         detector.installed();
         accusers.installed();
         readmission.installed();
@@ -551,15 +551,15 @@ public final class Failover {
     }
 
     public FailoverStatus status() {
-        NodeSet older = new NodeSet();
+        NodeSet withCorosyncDetection = new NodeSet();
         if (retransmitsEarly() && mode.dependsOnSettings()) {
-            older.addAll(peers.select(context.members, peers::isLegacy));
-            older.addAll(peers.select(context.newMembers, peers::isLegacy));
+            withCorosyncDetection.addAll(peers.select(context.members, peers::usesCorosyncDetection));
+            withCorosyncDetection.addAll(peers.select(context.newMembers, peers::usesCorosyncDetection));
             if (!isEnabled()) {
-                older.add(context.nodeId);
+                withCorosyncDetection.add(context.nodeId);
             }
         }
-        Mode adaptiveMode = older.isEmpty() ? Mode.FAST : Mode.MIXED;
+        Mode adaptiveMode = withCorosyncDetection.isEmpty() ? Mode.FAST : Mode.MIXED;
         Mode reported = mode.mayShortenTimeouts() ? adaptiveMode : Mode.COROSYNC;
         long corosyncMillis = context.settings.tokenMillis() + context.settings.consensusMillis();
         return new FailoverStatus(
@@ -567,7 +567,7 @@ public final class Failover {
                 reported == Mode.FAST
                         ? Math.min(TimeUnit.NANOSECONDS.toMillis(peerTimes.shortestEvictionNanos()), corosyncMillis)
                         : corosyncMillis,
-                older.toList(),
+                withCorosyncDetection.toList(),
                 quarantine.list(),
                 faults.recent(),
                 faults.counts(),

@@ -1,7 +1,7 @@
 package carousel.totem.internal.failover;
 
-import carousel.api.knet.HeartbeatUser;
-import carousel.api.totem.FailoverSettings;
+import carousel.api.internal.knet.HeartbeatUser;
+import carousel.api.internal.totem.FailoverSettings;
 import java.util.concurrent.TimeUnit;
 
 /**

@@ -1,6 +1,6 @@
 package carousel.totem.internal.failover;
 
-import carousel.api.knet.Connectivity;
+import carousel.api.internal.knet.Connectivity;
 import carousel.totem.internal.NodeSet;
 import carousel.totem.internal.RingContext;
 import java.util.HashMap;
@@ -89,7 +89,8 @@ final class FailureDetector {
      */
     NodeSet failed(NodeSet candidates) {
         NodeSet suspects = peers.select(
-                candidates, id -> !peers.isLegacy(id) && !peers.isResponsive(id) && !isNewcomer(id, candidates));
+                candidates,
+                id -> !peers.usesCorosyncDetection(id) && !peers.isResponsive(id) && !isNewcomer(id, candidates));
         if (suspects.isEmpty() || peers.isMajority(peers.select(context.members, suspects::contains))) {
             return new NodeSet(); // if a majority seems silent, this node is the one to leave
         }

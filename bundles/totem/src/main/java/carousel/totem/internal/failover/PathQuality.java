@@ -1,6 +1,6 @@
 package carousel.totem.internal.failover;
 
-import carousel.api.knet.Connectivity;
+import carousel.api.internal.knet.Connectivity;
 import carousel.totem.internal.NodeSet;
 import carousel.totem.internal.RingContext;
 import java.util.HashMap;

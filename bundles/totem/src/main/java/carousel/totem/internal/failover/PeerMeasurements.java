@@ -1,8 +1,8 @@
 package carousel.totem.internal.failover;
 
-import carousel.api.knet.Connectivity;
+import carousel.api.internal.knet.Connectivity;
+import carousel.api.internal.totem.FailoverSettings;
 import carousel.api.knet.Route;
-import carousel.api.totem.FailoverSettings;
 import carousel.totem.internal.NodeSet;
 import carousel.totem.internal.RingContext;
 import java.util.HashMap;
@@ -91,7 +91,7 @@ final class PeerMeasurements {
      * Returns whether the node detects failures with Corosync's timeouts. It is then a Corosync daemon, or a Carousel
      * node without the lease.
      */
-    boolean isLegacy(int nodeId) {
+    boolean usesCorosyncDetection(int nodeId) {
         return !links().hasHeartbeatUser(nodeId);
     }
 

@@ -129,7 +129,7 @@ final class Readmission {
         boolean isMajority = peers.isMajority(context.members);
         partlyReachable = peers.select(id -> isMajority
                 && !context.members.contains(id)
-                && !peers.isLegacy(id)
+                && !peers.usesCorosyncDetection(id)
                 && peers.isResponsive(id)
                 && isSilentForAMember(id));
         for (Map.Entry<Integer, History> entry : histories.entrySet()) {
@@ -223,7 +223,7 @@ final class Readmission {
         boolean isUnsteady = peers.note(nodeId).hasLeftForItsPaths()
                 ? peers.links().isSuspect(nodeId)
                 : peers.links().isLossy(nodeId);
-        if (peers.isLegacy(nodeId) || (peers.isHealthy(nodeId) && !isUnsteady)) {
+        if (peers.usesCorosyncDetection(nodeId) || (peers.isHealthy(nodeId) && !isUnsteady)) {
             return true;
         }
         if (history == null || !history.isSeparated) {

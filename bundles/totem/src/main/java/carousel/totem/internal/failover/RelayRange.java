@@ -1,6 +1,6 @@
 package carousel.totem.internal.failover;
 
-import carousel.api.knet.Connectivity;
+import carousel.api.internal.knet.Connectivity;
 import carousel.api.knet.NodeReport;
 import carousel.api.knet.PeerReport;
 import carousel.api.knet.Route;

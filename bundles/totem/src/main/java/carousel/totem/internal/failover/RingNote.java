@@ -1,6 +1,6 @@
 package carousel.totem.internal.failover;
 
-import carousel.api.knet.Connectivity;
+import carousel.api.internal.knet.Connectivity;
 import carousel.api.totem.QuarantinedNode;
 import carousel.api.totem.QuarantinedNode.Reason;
 import java.nio.ByteBuffer;
@@ -65,7 +65,7 @@ record RingNote(
     private static final int FLAPPING = 16;
     private static final int SLOW = 32;
 
-    /** Always set with {@link #SLOW}: release 0.4.0 rejects a note that has no reason that it knows. */
+    /** Always set together with {@link #SLOW}. */
     private static final int LOSES_MESSAGES = 64;
 
     // The flags of the trailer.

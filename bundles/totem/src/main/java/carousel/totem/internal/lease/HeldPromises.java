@@ -1,6 +1,6 @@
 package carousel.totem.internal.lease;
 
-import carousel.api.knet.Connectivity;
+import carousel.api.internal.knet.Connectivity;
 import carousel.totem.internal.RingContext;
 import java.util.ArrayList;
 import java.util.List;

@@ -10,7 +10,7 @@ import java.util.concurrent.TimeUnit;
  * 0 flags | 1 duration in ms (4) | 5 first ring (8) | 13 last ring (8)
  * </pre>
  *
- * <p>A promise from outside the ring has a negative duration, which release 0.4.0 takes for no promise.
+ * <p>A promise from outside the ring has a negative duration.
  */
 final class PromiseField {
     private static final int DURATION_OFFSET = 1;

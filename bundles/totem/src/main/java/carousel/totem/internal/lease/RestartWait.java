@@ -1,7 +1,7 @@
 package carousel.totem.internal.lease;
 
 import carousel.api.internal.OpenPromises;
-import carousel.api.knet.Connectivity;
+import carousel.api.internal.knet.Connectivity;
 import carousel.api.knet.PeerKind;
 import carousel.totem.internal.NodeSet;
 import carousel.totem.internal.RingContext;

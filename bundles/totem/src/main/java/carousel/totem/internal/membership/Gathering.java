@@ -1,6 +1,6 @@
 package carousel.totem.internal.membership;
 
-import carousel.api.log.Priority;
+import carousel.api.internal.log.Priority;
 import carousel.api.loop.LoopTimer;
 import carousel.api.totem.RingCounter;
 import carousel.api.totem.RingState;

@@ -1,7 +1,7 @@
 package carousel.totem.internal.membership;
 
-import carousel.api.log.Priority;
-import carousel.api.totem.ConfigurationChange;
+import carousel.api.internal.log.Priority;
+import carousel.api.internal.totem.ConfigurationChange;
 import carousel.totem.internal.NodeSet;
 import carousel.totem.internal.RingContext;
 import carousel.totem.internal.message.DatagramFrame;

@@ -1,6 +1,6 @@
 package carousel.totem.internal.message;
 
-import carousel.api.totem.MessageGroup;
+import carousel.api.internal.totem.MessageGroup;
 import carousel.totem.internal.RingContext;
 import carousel.totem.internal.wire.GroupHeader;
 import carousel.totem.internal.wire.Header;

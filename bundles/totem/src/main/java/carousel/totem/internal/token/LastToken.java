@@ -1,6 +1,6 @@
 package carousel.totem.internal.token;
 
-import carousel.api.totem.TotemNetwork;
+import carousel.api.internal.totem.TotemNetwork;
 import carousel.totem.internal.wire.Header;
 import carousel.totem.internal.wire.OrfToken;
 import java.nio.ByteBuffer;

@@ -1,6 +1,6 @@
 package carousel.totem.internal.token;
 
-import carousel.api.log.Priority;
+import carousel.api.internal.log.Priority;
 import carousel.api.totem.RingCounter;
 import carousel.totem.internal.RingContext;
 import carousel.totem.internal.SequenceNumber;

@@ -1,6 +1,6 @@
 package carousel.totem.internal.token;
 
-import carousel.api.log.Priority;
+import carousel.api.internal.log.Priority;
 import carousel.api.loop.LoopTimer;
 import carousel.api.totem.TotemSettings;
 import carousel.totem.internal.RingContext;

@@ -440,7 +440,7 @@ public final class TokenPassing {
         if (parking.isAgreed()) {
             parking.repeatRequest();
         } else if ((sendQueues.isTokenWanted() && hold.mayBeHeld())
-                || timers.retransmission().isNextLegacyRepresentative()) {
+                || timers.retransmission().mayNextBeDaemonRepresentative()) {
             hold.repeatRequest();
         }
     }

@@ -59,11 +59,11 @@ final class TokenRetransmission {
      * commit token returning from its second rotation (protocol rule K-8).
      */
     void commitTokenSent(long nowNanos) {
-        start(nowNanos, failover.retransmitsEarly() && !isNextLegacyRepresentative(), false);
+        start(nowNanos, failover.retransmitsEarly() && !mayNextBeDaemonRepresentative(), false);
         isMeasuring = false;
     }
 
-    boolean isNextLegacyRepresentative() {
+    boolean mayNextBeDaemonRepresentative() {
         int representative = context.ringId.representative();
         return context.newMembers.next(context.nodeId) == representative && failover.mayBeDaemon(representative);
     }

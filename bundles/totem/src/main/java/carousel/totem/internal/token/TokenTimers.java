@@ -1,7 +1,7 @@
 package carousel.totem.internal.token;
 
-import carousel.api.knet.Connectivity;
-import carousel.api.log.Priority;
+import carousel.api.internal.knet.Connectivity;
+import carousel.api.internal.log.Priority;
 import carousel.api.loop.LoopTimer;
 import carousel.api.totem.RingCounter;
 import carousel.api.totem.RingState;

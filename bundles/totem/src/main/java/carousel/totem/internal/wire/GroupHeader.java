@@ -1,6 +1,6 @@
 package carousel.totem.internal.wire;
 
-import carousel.api.totem.MessageGroup;
+import carousel.api.internal.totem.MessageGroup;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.EnumMap;

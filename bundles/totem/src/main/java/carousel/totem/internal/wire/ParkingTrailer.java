@@ -4,7 +4,7 @@ import java.nio.ByteBuffer;
 
 /**
  * The fields with which the members agree to park the token (totem-wire 18). They follow a token that has no retransmit
- * requests. Corosync and older Carousel nodes accept such a token, but forward it without the trailer.
+ * requests. Corosync accepts such a token, but forwards it without the trailer.
  */
 public final class ParkingTrailer {
     /** The value of {@link #holder} while no member may park the token. */

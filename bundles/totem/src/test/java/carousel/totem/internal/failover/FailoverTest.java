@@ -3,14 +3,14 @@ package carousel.totem.internal.failover;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import carousel.api.totem.FailoverSettings;
+import carousel.api.internal.totem.FailoverSettings;
+import carousel.api.internal.totem.MessageGroup;
+import carousel.api.internal.totem.Totem;
 import carousel.api.totem.FailoverStatus;
-import carousel.api.totem.MessageGroup;
 import carousel.api.totem.NodeFault;
 import carousel.api.totem.RingCounter;
 import carousel.api.totem.RingId;
 import carousel.api.totem.RingState;
-import carousel.api.totem.Totem;
 import carousel.api.totem.TotemSettings;
 import carousel.api.totem.Votes.Rule;
 import carousel.totem.internal.wire.Join;

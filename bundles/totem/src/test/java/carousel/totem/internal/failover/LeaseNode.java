@@ -2,16 +2,16 @@ package carousel.totem.internal.failover;
 
 import carousel.api.internal.OpenPromises;
 import carousel.api.internal.PromiseStore;
-import carousel.api.knet.Connectivity;
-import carousel.api.knet.HeartbeatUser;
+import carousel.api.internal.knet.Connectivity;
+import carousel.api.internal.knet.HeartbeatUser;
+import carousel.api.internal.totem.ConfigurationChange;
+import carousel.api.internal.totem.FailoverSettings;
+import carousel.api.internal.totem.MessageGroup;
+import carousel.api.internal.totem.TotemListener;
+import carousel.api.internal.totem.TotemNetwork;
 import carousel.api.knet.PeerKind;
-import carousel.api.totem.ConfigurationChange;
-import carousel.api.totem.FailoverSettings;
 import carousel.api.totem.Lease;
-import carousel.api.totem.MessageGroup;
 import carousel.api.totem.RingId;
-import carousel.api.totem.TotemListener;
-import carousel.api.totem.TotemNetwork;
 import carousel.api.totem.Votes;
 import carousel.api.totem.Votes.Rule;
 import carousel.itest.doubles.ManualLoop;
@@ -299,6 +299,9 @@ public final class LeaseNode implements LeaseKeeper.Owner, TotemListener, TotemN
 
     @Override
     public void sendQueueAvailable() {}
+
+    @Override
+    public void broadcast(ByteBuffer datagram, boolean loopback) {}
 
     @Override
     public void unicast(int nodeId, ByteBuffer datagram) {}

@@ -2,7 +2,7 @@ package carousel.totem.internal.failover;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import carousel.api.totem.FailoverSettings;
+import carousel.api.internal.totem.FailoverSettings;
 import carousel.totem.internal.NodeSet;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;

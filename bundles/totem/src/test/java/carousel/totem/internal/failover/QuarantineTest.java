@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import carousel.api.totem.FailoverSettings;
+import carousel.api.internal.totem.FailoverSettings;
 import carousel.api.totem.QuarantinedNode;
 import carousel.api.totem.QuarantinedNode.Reason;
 import java.util.List;

@@ -3,7 +3,7 @@ package carousel.totem.internal.failover;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import carousel.api.knet.Connectivity;
+import carousel.api.internal.knet.Connectivity;
 import carousel.api.totem.QuarantinedNode;
 import carousel.api.totem.QuarantinedNode.Reason;
 import java.nio.ByteBuffer;
@@ -46,9 +46,8 @@ class RingNoteTest {
         assertEquals(RingNote.NONE, RingNote.decode(LONGEST.encode().put(0, (byte) 2)));
     }
 
-    /** Release 0.4.0 would reject the whole note if the reason had neither flag 16 nor flag 32. */
     @Test
-    void earlierReleaseReadsLostMessagesAsSlow() {
+    void lostMessagesAlsoSetTheFlagOfSlow() {
         ByteBuffer bytes = LONGEST.encode();
         int reasonAt = 20 + Integer.BYTES * RingNote.MAX_RELEASES + Integer.BYTES;
 

@@ -2,19 +2,19 @@ package carousel.totem.internal.failover;
 
 import static java.util.Objects.requireNonNull;
 
-import carousel.api.knet.Connectivity;
-import carousel.api.knet.HeartbeatUser;
+import carousel.api.internal.knet.Connectivity;
+import carousel.api.internal.knet.HeartbeatUser;
+import carousel.api.internal.totem.ConfigurationChange;
+import carousel.api.internal.totem.FailoverSettings;
+import carousel.api.internal.totem.MessageGroup;
+import carousel.api.internal.totem.RingStore;
+import carousel.api.internal.totem.Totem;
+import carousel.api.internal.totem.TotemListener;
+import carousel.api.internal.totem.TotemNetwork;
 import carousel.api.knet.PeerKind;
 import carousel.api.knet.Route;
-import carousel.api.totem.ConfigurationChange;
-import carousel.api.totem.FailoverSettings;
 import carousel.api.totem.Lease;
-import carousel.api.totem.MessageGroup;
 import carousel.api.totem.RingId;
-import carousel.api.totem.RingStore;
-import carousel.api.totem.Totem;
-import carousel.api.totem.TotemListener;
-import carousel.api.totem.TotemNetwork;
 import carousel.api.totem.TotemSettings;
 import carousel.api.totem.Votes;
 import carousel.itest.doubles.ManualLoop;
