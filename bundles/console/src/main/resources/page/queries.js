@@ -14,7 +14,7 @@ const entries = new Map();
 /** Returns why a node cannot be queried, or null if it can. */
 export function unavailable(node) {
   if (!node.member) return 'The node is not in the ring.';
-  if (!node.console) return 'The node runs Corosync, or Carousel without the console bundle.';
+  if (!node.console) return 'The node runs Corosync, Carousel 0.8.0, or Carousel without the console bundle.';
   return null;
 }
 

@@ -24,9 +24,9 @@ export function satellites(view) {
   ];
 }
 
-/** Returns the tone and the description of a certificate's expiry. A node of release 0.8.0 sends no warning time. */
+/** Returns the tone and the description of a certificate's expiry. */
 function validity(view, { expiryMillis, warningMillis }) {
-  const isNear = view.epochMillis >= (warningMillis || expiryMillis - 30 * DAY_MILLIS);
+  const isNear = view.epochMillis >= warningMillis;
   const days = Math.floor((expiryMillis - view.epochMillis) / DAY_MILLIS);
   return days < 0 ? ['bad', 'has expired'] : [isNear ? 'warn' : 'good', `expires in ${days} d`];
 }

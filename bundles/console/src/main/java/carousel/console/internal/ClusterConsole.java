@@ -3,9 +3,9 @@ package carousel.console.internal;
 import carousel.api.cmap.Cmap;
 import carousel.api.cmap.CmapTrack;
 import carousel.api.cpg.Cpg;
-import carousel.api.diagnosis.ProblemListener;
+import carousel.api.internal.NodeNames;
+import carousel.api.internal.diagnosis.ProblemListener;
 import carousel.api.node.Node;
-import carousel.api.node.NodeNames;
 import carousel.api.process.ThreadPools;
 import carousel.api.quorum.QuorumListener;
 import carousel.common.log.Futures;
@@ -45,7 +45,6 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Semaphore;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.osgi.framework.BundleContext;
@@ -108,7 +107,7 @@ public final class ClusterConsole {
         history = new ActionHistory(timeline, stateDirectory().resolve("console-actions.json"), ThreadPools.shared());
         actions = new ActionRunner(action -> ActionPlanner.of(action, services), this::names, history);
         diagnostics = new NodeDiagnostics(services, this::localDetails);
-        peers = new ConsolePeers(new RequestHandler(), handlerThreads, TimeUnit.MILLISECONDS.toMicros(clock.millis()));
+        peers = new ConsolePeers(new RequestHandler(), handlerThreads);
         poller = new ClusterPoller(services, sampler, timeline, peers, feed, () -> queries.secrets()::masked, clock);
         peers.join(cpg);
         quorumListeners = Stream.<QuorumListener>of(timeline, poller)
@@ -182,7 +181,7 @@ public final class ClusterConsole {
         if (nodeId != peers.self() && !peers.nodes().contains(nodeId)) {
             throw new ConsoleException(
                     services.status().ring().members().contains(nodeId)
-                            ? "The node runs Corosync, or Carousel without the console bundle."
+                            ? "The node runs Corosync, Carousel 0.8.0, or Carousel without the console bundle."
                             : "The node is not in the ring.");
         }
         return peers.call(nodeId, kind, body);
@@ -202,22 +201,14 @@ public final class ClusterConsole {
         Action action = confirmed.action();
         Action.Signed signed = new Action.Signed(confirmed, user);
         int nodeId = action.kind().isMaintenance() ? peers.self() : action.node();
-        long beginNanos = System.nanoTime();
+
         byte[] response = call(nodeId, ConsolePeers.Kind.PERFORM, JsonBytes.of(signed));
         sharedCalls.clear();
         if (action.kind() == Action.Kind.STOP_NODE && nodeId != peers.self()) {
             // The stopped node cannot show its own record of the action.
             Futures.ignore(history.add(false, confirmed.preview().title() + signed.origin(nameOf(peers.self()))));
         }
-        if (response.length > 0) {
-            return JsonBytes.readComplete(response, Progress.class);
-        }
-        // Release 0.8.0 sends the same empty response when an action is done and when it has stopped waiting for it.
-        if (System.nanoTime() - beginNanos >= ACTION_WAIT.toNanos()) {
-            throw ConsoleException.resultUnknown(
-                    nameOf(nodeId) + " runs a release that does not report a slow action.");
-        }
-        return new Progress(nodeId, "", PendingActions.State.DONE, "");
+        return JsonBytes.readComplete(response, Progress.class);
     }
 
     /** Returns the present state of an action that was still running. */

@@ -1,6 +1,6 @@
 package carousel.console.internal;
 
-import carousel.api.log.Priority;
+import carousel.api.internal.log.Priority;
 import carousel.console.internal.action.Action;
 import carousel.console.internal.action.PendingActions;
 import carousel.console.internal.query.Query;

@@ -2,7 +2,7 @@ package carousel.console.internal;
 
 import carousel.console.internal.incident.IncidentArchive;
 import carousel.console.internal.support.ConsoleException;
-import carousel.text.command.CallerDirectory;
+import carousel.text.command.Caller;
 import carousel.text.command.CommandFailure;
 import carousel.text.command.CommandLine;
 import java.nio.file.Files;
@@ -59,7 +59,7 @@ public final class IncidentCommand {
         Path state = console.stateDirectory();
         Path target = line.operands().isEmpty()
                 ? state
-                : state.resolve(CallerDirectory.of(session::get))
+                : state.resolve(new Caller(session::get).directory())
                         .resolve(line.operands().get(0));
         Path file = Files.isDirectory(target) ? target.resolve(NAME.format(Instant.now())) : target;
         if (Files.exists(file, LinkOption.NOFOLLOW_LINKS)) {

@@ -9,9 +9,9 @@ import carousel.console.internal.web.Logins;
 import carousel.console.internal.web.RequestAuthenticator;
 import carousel.console.internal.web.ServerNames;
 import carousel.console.internal.web.WebServer;
-import carousel.text.Json.JsonObject;
 import carousel.text.command.CommandFailure;
 import carousel.text.command.CommandLine;
+import carousel.text.json.Json;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -155,7 +155,7 @@ public final class WebConsole {
             String name = line.operands().isEmpty() ? System.getProperty("user.name") : userName(line);
             url += "#ticket=" + started().logins().ticket(new Logins.User(name + " (shell)", true));
         }
-        return line.isJson() ? new JsonObject().with("url", url).text() : url;
+        return line.isJson() ? Json.text(Map.of("url", url)) : url;
     }
 
     /** Returns the values that the shell offers for a placeholder of the help text. */
@@ -170,11 +170,9 @@ public final class WebConsole {
         }
         String password = Logins.newSecret();
         String setting = "user." + userName(line) + " = " + role + ":" + Logins.hash(password);
+        record NewUser(String password, String setting) {}
         return line.isJson()
-                ? new JsonObject()
-                        .with("password", password)
-                        .with("setting", setting)
-                        .text()
+                ? Json.text(new NewUser(password, setting))
                 : "Password: " + password + "\nAdd this line to " + ConsoleSettings.FILE + ":\n" + setting;
     }
 

@@ -1,12 +1,12 @@
 package carousel.administration.internal;
 
 import carousel.api.cpg.Cpg;
+import carousel.api.internal.NodeNames;
 import carousel.api.node.Node;
-import carousel.api.node.NodeNames;
 import carousel.api.quorum.Quorum;
+import carousel.common.group.PeerGroup;
 import carousel.replacement.BundleReplacer;
 import carousel.replacement.settings.ConfigurationWriter;
-import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -65,19 +65,15 @@ public final class Administration implements ConfigurationListener {
         Settings.unknownKeys(properties).forEach(problem -> LOG.warn("etc/{}.cfg: {}.", Settings.PID, problem));
         try {
             Settings settings = Settings.of(properties, StoredBundles.etc(context));
-            AuthenticatedPeers peers = new AuthenticatedPeers(
-                    listener -> cpg.join(AuthenticatedPeers.GROUP, listener),
-                    MessageCipher.read(settings.key()),
-                    new SecureRandom());
-            peers.setNames(this::names);
-
+            AuthenticatedPeers peers =
+                    new AuthenticatedPeers(cpg, settings.readKey(), this::names, PeerGroup::runLater);
             CatalogueReplica started = new CatalogueReplica(
                     peers,
                     stored.store(),
                     bundles,
                     new SharedConfigurations(context, admin, settings.groups()),
                     new RemoteCommands(processor, peers),
-                    AuthenticatedPeers::runLater,
+                    PeerGroup::runLater,
                     Runtime.getRuntime().maxMemory());
             context.addBundleListener(localBundles);
             started.start();

@@ -17,7 +17,7 @@ public final class AdministrationValidator implements SettingsValidator {
     public List<String> validate(Map<String, ?> properties, Path etc) {
         List<String> messages = new ArrayList<>(Settings.unknownKeys(properties));
         try {
-            MessageCipher.read(Settings.of(properties, etc).key());
+            var _ = Settings.of(properties, etc).readKey();
         } catch (AdministrationException e) {
             messages.add(e.reason());
         }

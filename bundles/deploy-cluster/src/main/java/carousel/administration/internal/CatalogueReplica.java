@@ -4,6 +4,7 @@ import carousel.administration.internal.CatalogueEntry.Deployed;
 import carousel.administration.internal.CatalogueEntry.Setting;
 import carousel.api.cpg.GroupMember;
 import carousel.api.process.ThreadPools;
+import carousel.common.group.PeerReply;
 import carousel.common.group.RejoiningSession;
 import carousel.common.wire.Encoder;
 import carousel.replacement.BundleParts;

@@ -1,6 +1,7 @@
 package carousel.administration.internal;
 
 import carousel.api.cpg.GroupMember;
+import carousel.common.group.PeerReply;
 import java.util.Set;
 import java.util.SortedMap;
 

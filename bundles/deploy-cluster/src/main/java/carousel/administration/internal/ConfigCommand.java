@@ -2,7 +2,6 @@ package carousel.administration.internal;
 
 import carousel.administration.internal.CatalogueEntry.Setting;
 import carousel.api.node.Node;
-import carousel.text.Json.JsonObject;
 import carousel.text.command.CommandFailure;
 import carousel.text.command.CommandLine;
 import java.util.ArrayList;
@@ -45,6 +44,10 @@ public final class ConfigCommand {
               config unset com.example.orders greeting""";
 
     private static final String GROUP = "--group";
+
+    private record ChangeJson(String group, String pid) {}
+
+    private record SettingJson(String group, String pid, String key, String value) {}
 
     /** Keys that Config Admin, hot deployment and this bundle set themselves. */
     private static final Set<String> RESERVED = Set.of(
@@ -91,11 +94,7 @@ public final class ConfigCommand {
                     ? initiator.set(group, pid, properties(arguments, rest))
                     : initiator.unset(group, pid, rest);
             ReplyPrinter.of(node, arguments.isJson())
-                    .outcome(
-                            pid + " of the group " + group,
-                            "changed",
-                            new JsonObject().with("group", group).with("pid", pid),
-                            outcome);
+                    .outcome(pid + " of the group " + group, "changed", new ChangeJson(group, pid), outcome);
         }
     }
 
@@ -128,19 +127,15 @@ public final class ConfigCommand {
     }
 
     private static void list(ReplyPrinter report, List<Setting> settings) {
-        List<JsonObject> objects = new ArrayList<>();
+        List<SettingJson> objects = new ArrayList<>();
         for (Setting setting : settings) {
             String value = Objects.requireNonNull(setting.value());
             report.line(setting.group() + " " + setting.pid() + " " + setting.key() + "=" + value);
-            objects.add(new JsonObject()
-                    .with("group", setting.group())
-                    .with("pid", setting.pid())
-                    .with("key", setting.key())
-                    .with("value", value));
+            objects.add(new SettingJson(setting.group(), setting.pid(), setting.key(), value));
         }
         if (settings.isEmpty()) {
             report.line("There are no shared settings.");
         }
-        report.object(new JsonObject().with("settings", objects));
+        report.object(Map.of("settings", objects));
     }
 }

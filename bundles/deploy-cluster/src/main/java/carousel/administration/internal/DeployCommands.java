@@ -3,8 +3,8 @@ package carousel.administration.internal;
 import carousel.administration.internal.CatalogueEntry.Deployed;
 import carousel.api.cpg.GroupMember;
 import carousel.api.node.Node;
-import carousel.text.Json.JsonObject;
-import carousel.text.command.CallerDirectory;
+import carousel.common.group.PeerReply;
+import carousel.text.command.Caller;
 import carousel.text.command.CommandFailure;
 import carousel.text.command.CommandLine;
 import java.nio.file.Path;
@@ -59,6 +59,12 @@ public final class DeployCommands {
             Examples:
               undeploy com.example.orders""";
 
+    private record DeploymentJson(String bundle, String version) {}
+
+    private record BundleJson(String bundle, String version, String sha256, List<ReplyPrinter.ResultJson> nodes) {}
+
+    private record ListJson(List<BundleJson> bundles, List<ReplyPrinter.AbsentJson> absent) {}
+
     private final Administration administration;
     private final Node node;
 
@@ -82,7 +88,7 @@ public final class DeployCommands {
             list(initiator, report);
             return;
         }
-        Path workingDirectory = CallerDirectory.of(session::get).toAbsolutePath();
+        Path workingDirectory = new Caller(session::get).directory().toAbsolutePath();
         BundleFile file =
                 BundleFile.read(workingDirectory.resolve(arguments.operands().get(0)));
         ChangeOutcome outcome = initiator.deploy(file, member -> report.line(member, "started"));
@@ -98,7 +104,7 @@ public final class DeployCommands {
                 .outcome(
                         file.name() + " " + file.version(),
                         "deployed",
-                        new JsonObject().with("bundle", file.name()).with("version", file.version()),
+                        new DeploymentJson(file.name(), file.version()),
                         outcome);
     }
 
@@ -113,8 +119,7 @@ public final class DeployCommands {
         String name = arguments.operands().get(0);
         ReplyPrinter report = ReplyPrinter.of(node, arguments.isJson());
         ChangeOutcome outcome = administration.initiator().undeploy(name, member -> report.line(member, "removed"));
-        ReplyPrinter.of(node, arguments.isJson())
-                .outcome(name, "undeployed", new JsonObject().with("bundle", name), outcome);
+        ReplyPrinter.of(node, arguments.isJson()).outcome(name, "undeployed", Map.of("bundle", name), outcome);
     }
 
     /** Describes a bundle on one node. The content of the reply says what its waiting parts need. */
@@ -127,21 +132,17 @@ public final class DeployCommands {
 
     private static void list(Initiator initiator, ReplyPrinter report)
             throws AdministrationException, InterruptedException {
-        List<JsonObject> bundles = new ArrayList<>();
+        List<BundleJson> bundles = new ArrayList<>();
         for (Deployed bundle : initiator.catalogue().bundles()) {
             Map<GroupMember, PeerReply> replies = initiator.inspect(bundle.name());
             report.line(bundle.name() + " " + bundle.version());
             replies.forEach(
                     (member, reply) -> report.line("  " + report.names().name(member.nodeId()) + ": " + state(reply)));
-            bundles.add(new JsonObject()
-                    .with("bundle", bundle.name())
-                    .with("version", bundle.version())
-                    .with("sha256", bundle.digest())
-                    .with("nodes", report.nodes(replies)));
+            bundles.add(new BundleJson(bundle.name(), bundle.version(), bundle.digest(), report.nodes(replies)));
         }
         if (bundles.isEmpty()) {
             report.line("Nothing is deployed.");
         }
-        report.object(new JsonObject().with("bundles", bundles).with("absent", report.absent(initiator.nodes())));
+        report.object(new ListJson(bundles, report.absent(initiator.nodes())));
     }
 }

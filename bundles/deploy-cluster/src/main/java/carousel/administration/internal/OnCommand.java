@@ -2,7 +2,7 @@ package carousel.administration.internal;
 
 import carousel.api.cpg.GroupMember;
 import carousel.api.node.Node;
-import carousel.text.Json.JsonObject;
+import carousel.common.group.PeerReply;
 import carousel.text.command.CommandFailure;
 import carousel.text.command.CommandLine;
 import java.util.ArrayList;
@@ -39,6 +39,10 @@ public final class OnCommand {
     private static final int MAX_TIMEOUT_SECONDS = 3600;
     private static final int MAX_LINE_CHARACTERS = 65_536;
 
+    private record ResultJson(long nodeId, String name, int status, String output, String errors) {}
+
+    private record ResultsJson(List<ResultJson> nodes, List<ReplyPrinter.AbsentJson> absent) {}
+
     private final Administration administration;
     private final Node node;
 
@@ -65,18 +69,16 @@ public final class OnCommand {
         List<GroupMember> nodes = isAll ? initiator.nodes() : report.names().choose(choice, initiator.nodes());
         Map<GroupMember, PeerReply> replies = initiator.run(nodes, line, timeoutSeconds);
 
-        List<JsonObject> results = new ArrayList<>();
+        List<ResultJson> results = new ArrayList<>();
         replies.forEach((member, reply) -> {
             reply.text().lines().forEach(text -> report.line(member, text));
             report.error(
                     member.nodeId(),
                     reply.problem().isEmpty() && !reply.isDone() ? "status " + reply.status() : reply.problem());
-            results.add(report.node(member.nodeId())
-                    .with("status", reply.status())
-                    .with("output", reply.text())
-                    .with("errors", reply.problem()));
+            ReplyPrinter.NodeJson target = report.node(member.nodeId());
+            results.add(new ResultJson(target.nodeId(), target.name(), reply.status(), reply.text(), reply.problem()));
         });
-        report.object(new JsonObject().with("nodes", results).with("absent", isAll ? report.absent(nodes) : List.of()));
+        report.object(new ResultsJson(results, isAll ? report.absent(nodes) : List.of()));
         report.requireDone("The command failed on ", replies);
         if (isAll) {
             report.requireAllNodes("The command was not run on ", nodes, "");

@@ -4,7 +4,10 @@ import carousel.api.cpg.GroupMember;
 import carousel.api.process.DaemonThreads;
 import carousel.api.process.ThreadPools;
 import carousel.api.process.ThreadStartException;
+import carousel.common.group.PeerReply;
 import carousel.common.log.Futures;
+import carousel.text.command.CommandFailure;
+import carousel.text.command.ExitStatus;
 import java.io.ByteArrayOutputStream;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -34,10 +37,7 @@ final class RemoteCommands {
     static final int MAX_OUTPUT_BYTES = 256 * 1024;
 
     private static final Logger LOG = LoggerFactory.getLogger("ADMIN");
-    private static final int FAILED = 1;
     private static final int TIMED_OUT = 124;
-    private static final int NOT_FOUND = 127;
-    private static final int INTERRUPTED = 130;
 
     private record CommandId(GroupMember sender, long number) {}
 
@@ -103,7 +103,7 @@ final class RemoteCommands {
     void cancel(GroupMember sender, long number) {
         CompletableFuture<Exit> exit = running.get(new CommandId(sender, number));
         if (exit != null) {
-            exit.complete(new Exit(INTERRUPTED, "interrupted"));
+            exit.complete(new Exit(ExitStatus.INTERRUPTED, "interrupted"));
         }
     }
 
@@ -123,10 +123,13 @@ final class RemoteCommands {
             }
             return new Exit(0, "");
         } catch (Exception | LinkageError | StackOverflowError e) {
-            int defaultStatus = e instanceof CommandNotFoundException ? NOT_FOUND : FAILED;
-            return new Exit(
-                    e instanceof IntSupplier status ? status.getAsInt() : defaultStatus,
-                    Objects.requireNonNullElse(e.getMessage(), e.toString()));
+            int status = switch (e) {
+                case CommandFailure failure -> failure.status();
+                case IntSupplier own -> own.getAsInt();
+                case CommandNotFoundException _ -> ExitStatus.NOT_FOUND;
+                default -> ExitStatus.FAILED;
+            };
+            return new Exit(status, Objects.requireNonNullElse(e.getMessage(), e.toString()));
         }
     }
 
@@ -149,7 +152,8 @@ final class RemoteCommands {
             int remainingBytes = MAX_OUTPUT_BYTES - bytes.size();
             bytes.write(source, offset, Math.min(length, remainingBytes));
             if (length > remainingBytes) {
-                exit.complete(new Exit(FAILED, "interrupted after " + MAX_OUTPUT_BYTES + " bytes of output"));
+                exit.complete(
+                        new Exit(ExitStatus.FAILED, "interrupted after " + MAX_OUTPUT_BYTES + " bytes of output"));
             }
         }
     }

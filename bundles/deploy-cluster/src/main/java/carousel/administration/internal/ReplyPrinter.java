@@ -2,8 +2,9 @@ package carousel.administration.internal;
 
 import carousel.api.cpg.GroupMember;
 import carousel.api.node.Node;
-import carousel.text.Json.JsonObject;
+import carousel.common.group.PeerReply;
 import carousel.text.Printable;
+import carousel.text.json.Json;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -13,6 +14,15 @@ import java.util.Map;
 
 /** Prints the nodes' replies as lines of text or as one JSON object. */
 record ReplyPrinter(ClusterNodes names, boolean json) {
+    record NodeJson(long nodeId, String name) {}
+
+    record ResultJson(long nodeId, String name, boolean ok, String problem) {}
+
+    record AbsentJson(long nodeId, String name, boolean isInRing) {}
+
+    private record OutcomeJson(
+            boolean changed, List<ResultJson> nodes, List<NodeJson> rolledBack, List<AbsentJson> absent) {}
+
     static ReplyPrinter of(Node node, boolean json) throws AdministrationException, InterruptedException {
         return new ReplyPrinter(ClusterNodes.of(node), json);
     }
@@ -38,29 +48,35 @@ record ReplyPrinter(ClusterNodes names, boolean json) {
         }
     }
 
-    void object(JsonObject object) {
+    /** Prints a record or map if JSON was requested. */
+    void object(Object object) {
         if (json) {
-            print(System.out, object.text());
+            print(System.out, Json.text(object));
         }
     }
 
-    JsonObject node(int nodeId) {
-        return new JsonObject().withNode("node_id", nodeId).with("name", names.name(nodeId));
+    NodeJson node(int nodeId) {
+        return new NodeJson(Integer.toUnsignedLong(nodeId), names.name(nodeId));
     }
 
-    List<JsonObject> nodes(Map<GroupMember, PeerReply> replies) {
-        List<JsonObject> nodes = new ArrayList<>();
-        replies.forEach((node, reply) ->
-                nodes.add(node(node.nodeId()).with("ok", reply.isDone()).with("problem", reply.problem())));
+    List<ResultJson> nodes(Map<GroupMember, PeerReply> replies) {
+        List<ResultJson> nodes = new ArrayList<>();
+        replies.forEach((member, reply) -> {
+            NodeJson node = node(member.nodeId());
+            nodes.add(new ResultJson(node.nodeId, node.name, reply.isDone(), reply.problem()));
+        });
         return nodes;
     }
 
     /** Reports the nodes that did not take part, so that the user does not assume that they succeeded. */
-    List<JsonObject> absent(Collection<GroupMember> recipients) {
+    List<AbsentJson> absent(Collection<GroupMember> recipients) {
         List<Integer> others = names.others(recipients);
         others.forEach(nodeId -> error(nodeId, names.absenceReason(nodeId)));
         return others.stream()
-                .map(nodeId -> node(nodeId).with("in_ring", names.ring().contains(nodeId)))
+                .map(nodeId -> new AbsentJson(
+                        Integer.toUnsignedLong(nodeId),
+                        names.name(nodeId),
+                        names.ring().contains(nodeId)))
                 .toList();
     }
 
@@ -68,19 +84,19 @@ record ReplyPrinter(ClusterNodes names, boolean json) {
      * Prints the outcome of a change, and throws if it was rolled back, or if any node has failed or was skipped.
      *
      * @param participle the word for success, such as "deployed"
+     * @param subjectJson a record or map with the first members of the JSON output
      */
-    void outcome(String subject, String participle, JsonObject object, ChangeOutcome outcome)
+    void outcome(String subject, String participle, Object subjectJson, ChangeOutcome outcome)
             throws AdministrationException {
         Map<GroupMember, PeerReply> replies = outcome.replies();
         replies.forEach((node, reply) -> error(node.nodeId(), reply.problem()));
-        object(object.with("changed", outcome.isAdopted())
-                .with("nodes", nodes(replies))
-                .with(
-                        "rolled_back",
-                        outcome.rolledBack().stream()
-                                .map(member -> node(member.nodeId()))
-                                .toList())
-                .with("absent", absent(replies.keySet())));
+        List<AbsentJson> absent = absent(replies.keySet());
+        if (json) {
+            List<NodeJson> rolledBack = outcome.rolledBack().stream()
+                    .map(member -> node(member.nodeId()))
+                    .toList();
+            object(Json.merge(subjectJson, new OutcomeJson(outcome.isAdopted(), nodes(replies), rolledBack, absent)));
+        }
         if (!outcome.isAdopted()) {
             throw new AdministrationException(subject + " is not " + participle + "; " + rollback(outcome));
         }

@@ -2,6 +2,7 @@ package carousel.administration.internal;
 
 import carousel.administration.internal.CatalogueEntry.Deployed;
 import carousel.api.cpg.GroupMember;
+import carousel.common.group.PeerReply;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;

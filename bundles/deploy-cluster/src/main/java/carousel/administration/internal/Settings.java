@@ -1,10 +1,14 @@
 package carousel.administration.internal;
 
+import carousel.api.os.FileErrors;
 import carousel.text.SettingsFile;
 import carousel.text.value.Key;
 import carousel.text.value.KeyTable;
 import carousel.text.value.ValueReader;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -19,6 +23,11 @@ import java.util.TreeMap;
 record Settings(Path key, List<String> groups) {
     static final String PID = "carousel.administration";
     static final String ALL = "all";
+
+    /** The range of key sizes that {@code carousel keygen} can write. */
+    private static final int MIN_KEY_BYTES = 128;
+
+    private static final int MAX_KEY_BYTES = 4096;
 
     private static final KeyTable TABLE = new KeyTable("administration", "carousel.administration.cfg");
 
@@ -44,6 +53,26 @@ record Settings(Path key, List<String> groups) {
             groups.add(group(group));
         }
         return new Settings(etc.resolve(key), groups.stream().distinct().toList());
+    }
+
+    /** Reads the administration key, and rejects a file that other users can access. */
+    byte[] readKey() throws AdministrationException {
+        try {
+            long bytes = Files.size(key);
+            if (!Files.isRegularFile(key) || bytes < MIN_KEY_BYTES || bytes > MAX_KEY_BYTES) {
+                throw new AdministrationException(
+                        "the key %s is not a file of %d to %d bytes; create one with \"carousel keygen\""
+                                .formatted(key, MIN_KEY_BYTES, MAX_KEY_BYTES));
+            }
+            if (!PosixFilePermissions.toString(Files.getPosixFilePermissions(key))
+                    .endsWith("------")) {
+                throw new AdministrationException(
+                        "the key " + key + " is accessible to other users, expected mode 400 or 600");
+            }
+            return Files.readAllBytes(key);
+        } catch (IOException e) {
+            throw new AdministrationException("the key " + key + " cannot be read: " + FileErrors.reason(e));
+        }
     }
 
     /** Returns a message for each key that has no effect. */

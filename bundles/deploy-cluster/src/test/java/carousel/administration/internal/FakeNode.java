@@ -1,11 +1,11 @@
 package carousel.administration.internal;
 
 import carousel.administration.internal.CatalogueEntry.Deployed;
+import carousel.api.internal.NodeNames;
 import carousel.itest.doubles.SimulatedGroup;
 import carousel.replacement.BundleParts;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -53,10 +53,10 @@ public final class FakeNode implements BundleRunner, Configurations {
         List.of("note", "hang", "flood").forEach(command -> shell.addCommand("test", this, command));
         // The process id is the same after a restart, as in a container.
         peers = new AuthenticatedPeers(
-                listener -> group.cpg(id, 1).join(AuthenticatedPeers.GROUP, listener),
-                (task, delayNanos) -> rejoins.execute(task),
-                new MessageCipher(key.getBytes(StandardCharsets.UTF_8)),
-                new SecureRandom());
+                group.cpg(id, 1),
+                key.getBytes(StandardCharsets.UTF_8),
+                () -> NodeNames.NONE,
+                (task, delayNanos) -> rejoins.execute(task));
         participant = new CatalogueReplica(
                 peers,
                 store,

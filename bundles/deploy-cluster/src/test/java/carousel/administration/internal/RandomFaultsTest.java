@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import carousel.api.cpg.GroupMember;
+import carousel.common.group.PeerReply;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.HashSet;

@@ -1,15 +1,24 @@
 package carousel.administration.internal;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
 
+import carousel.api.cpg.CpgSession;
 import carousel.api.cpg.GroupMember;
+import carousel.api.internal.NodeNames;
+import carousel.api.internal.cpg.InternalGroupListener;
+import carousel.common.crypto.AesGcm;
+import carousel.common.group.PeerReply;
 import carousel.common.wire.Decoder;
 import carousel.common.wire.Encoder;
+import carousel.itest.doubles.SimulatedGroup;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -72,12 +81,37 @@ class ReleasedFormatTest {
     }
 
     @Test
-    void decryptsAReleasedMessage() {
-        ByteBuffer released =
+    void answersAReleasedChallenge() {
+        SimulatedGroup group = new SimulatedGroup(0, 2);
+        AuthenticatedPeers peers =
+                new AuthenticatedPeers(group.cpg(2, 7), new byte[128], () -> NodeNames.NONE, (_, _) -> {});
+        peers.join(new IgnoringListener());
+        InternalGroupListener participant = (_, _) -> {};
+        CpgSession released = group.cpg(1, 9).join(AuthenticatedPeers.GROUP, participant);
+        group.settle();
+
+        List<byte[]> sent = new ArrayList<>();
+        var _ = released.multicast(
                 bytes("66a37e5be79ff66976d4c34c5bc11b679f0f8f52dbb7eb087dd8f63cfc528f84e6eb2fe164fc74de94a9012d"
-                        + "c34d228c197b8e51d8c6d3116804bea8");
+                        + "c34d228c197b8e51d8c6d3116804bea8"));
+        group.onSend((_, message) -> sent.add(PeerFields.array(message)));
+        group.settle();
+
+        byte[] proof = new AesGcm(new byte[128], "carousel.administration 1")
+                .decrypt(sent.getLast(), bytes("0000000200000007").array());
+        assertNotNull(proof);
         assertEquals(
-                bytes("000000000000000600000000000000010000000c000000010000000000000006"),
-                new MessageCipher(new byte[128]).decrypt(new GroupMember(1, 9), released));
+                "0000000c" + "00000002" + "0000000000000006", HexFormat.of().formatHex(proof, 16, proof.length));
+    }
+
+    private static final class IgnoringListener implements AuthenticatedPeers.Listener {
+        @Override
+        public void joined(GroupMember peer) {}
+
+        @Override
+        public void left(GroupMember peer) {}
+
+        @Override
+        public void requested(GroupMember sender, PeerRequest request, Consumer<PeerReply> reply) {}
     }
 }

@@ -6,7 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import carousel.api.cpg.CpgSession;
 import carousel.api.cpg.GroupMember;
-import carousel.api.cpg.InternalGroupListener;
+import carousel.api.internal.cpg.InternalGroupListener;
+import carousel.common.group.PeerReply;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;

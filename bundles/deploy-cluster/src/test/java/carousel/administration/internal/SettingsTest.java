@@ -35,7 +35,8 @@ class SettingsTest {
     }
 
     private void assertKeyRejected(String expected) {
-        String reason = assertThrows(AdministrationException.class, () -> MessageCipher.read(etc.resolve("k")))
+        String reason = assertThrows(
+                        AdministrationException.class, () -> new Settings(etc.resolve("k"), List.of()).readKey())
                 .reason();
         assertTrue(reason.contains(expected), reason);
     }

@@ -3,6 +3,7 @@ package carousel.administration.internal;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import carousel.api.cpg.GroupMember;
+import carousel.common.group.PeerReply;
 import carousel.itest.doubles.SimulatedGroup;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;

@@ -1,23 +1,22 @@
 package carousel.engine.internal;
 
 import carousel.api.config.ClusterConfiguration;
-import carousel.api.config.ConfigurationReader;
-import carousel.api.diagnosis.Problem;
-import carousel.api.diagnosis.ProblemSource;
+import carousel.api.internal.NodeNames;
 import carousel.api.internal.ServiceAttachments;
+import carousel.api.internal.ServiceReport;
 import carousel.api.internal.SubsystemLog;
+import carousel.api.internal.config.ConfigurationReader;
+import carousel.api.internal.knet.DirectLinksFactory;
+import carousel.api.internal.knet.KnetFactory;
+import carousel.api.internal.totem.TotemFactory;
 import carousel.api.knet.ConnectivityView;
-import carousel.api.knet.DirectLinksFactory;
-import carousel.api.knet.KnetFactory;
 import carousel.api.loop.EventLoop;
 import carousel.api.node.Node;
-import carousel.api.node.NodeNames;
 import carousel.api.node.NodeStatus;
 import carousel.api.node.RingDatagram;
 import carousel.api.process.ThreadPools;
 import carousel.api.service.ClusterService;
 import carousel.api.totem.FailoverStatus;
-import carousel.api.totem.TotemFactory;
 import carousel.engine.internal.process.ProcessExit;
 import carousel.engine.internal.ring.MembershipTrace;
 import java.nio.file.Path;
@@ -57,7 +56,7 @@ import org.slf4j.Logger;
         namespace = "osgi.service",
         attribute = "objectClass:List<String>=\"carousel.api.node.Node\"",
         effective = "active")
-public final class NodeComponent implements Node, ProblemSource, ServiceAttachments {
+public final class NodeComponent implements Node, ServiceReport.Source, ServiceAttachments {
     private static final Logger LOG = SubsystemLog.of("MAIN");
 
     private final BundleContext bundle;
@@ -138,8 +137,8 @@ public final class NodeComponent implements Node, ProblemSource, ServiceAttachme
     }
 
     @Override
-    public CompletionStage<List<Problem>> problems() {
-        return lifecycle.query(NodeEngine::problems);
+    public CompletableFuture<ServiceReport> report(ServiceReport.Query query) {
+        return lifecycle.query(NodeEngine::problems).thenApply(ServiceReport::of);
     }
 
     @Override
@@ -175,13 +174,6 @@ public final class NodeComponent implements Node, ProblemSource, ServiceAttachme
     @Override
     public void delayStartUntil(CompletionStage<?> prerequisite) {
         lifecycle.delayStartUntil(prerequisite);
-    }
-
-    /** Keeps the deprecated method working for bundles that were compiled against Carousel 0.2.0. */
-    @Override
-    @SuppressWarnings("deprecation")
-    public void startsWith(CompletionStage<?> prerequisite) {
-        delayStartUntil(prerequisite);
     }
 
     @Override

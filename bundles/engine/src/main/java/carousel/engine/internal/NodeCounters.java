@@ -1,11 +1,11 @@
 package carousel.engine.internal;
 
-import carousel.api.knet.Knet;
+import carousel.api.internal.knet.Knet;
+import carousel.api.internal.totem.Totem;
 import carousel.api.service.NodeStatistics;
 import carousel.api.service.SchedulingMiss;
 import carousel.api.service.ServiceTraffic;
 import carousel.api.totem.RingCounter;
-import carousel.api.totem.Totem;
 import carousel.engine.internal.process.SchedulingMonitor;
 import carousel.engine.internal.service.ServiceTable;
 import java.util.List;

@@ -4,31 +4,31 @@ import carousel.api.config.ClusterConfiguration;
 import carousel.api.config.LoggingConfiguration;
 import carousel.api.config.ReloadPlan;
 import carousel.api.crypto.CryptoSettings;
-import carousel.api.diagnosis.Problem;
 import carousel.api.internal.ForeignSenders;
+import carousel.api.internal.NodeNames;
 import carousel.api.internal.RingProgress;
 import carousel.api.internal.ServiceAttachments.Attachment;
 import carousel.api.internal.SubsystemLog;
+import carousel.api.internal.diagnosis.Problem;
+import carousel.api.internal.knet.Knet;
+import carousel.api.internal.knet.KnetFactory;
+import carousel.api.internal.log.Priority;
+import carousel.api.internal.service.GroupService;
+import carousel.api.internal.totem.ConfigurationChange;
+import carousel.api.internal.totem.MessageGroup;
+import carousel.api.internal.totem.RingStore;
+import carousel.api.internal.totem.Totem;
+import carousel.api.internal.totem.TotemFactory;
+import carousel.api.internal.totem.TotemListener;
 import carousel.api.knet.Channel;
 import carousel.api.knet.ChannelListener;
 import carousel.api.knet.CompressionSettings;
-import carousel.api.knet.Knet;
-import carousel.api.knet.KnetFactory;
 import carousel.api.knet.LinkStatus;
-import carousel.api.log.Priority;
 import carousel.api.loop.EventLoop;
-import carousel.api.node.NodeNames;
 import carousel.api.node.NodeStatus;
 import carousel.api.service.ClusterService;
-import carousel.api.service.GroupService;
-import carousel.api.totem.ConfigurationChange;
 import carousel.api.totem.Lease;
 import carousel.api.totem.LeaseListener;
-import carousel.api.totem.MessageGroup;
-import carousel.api.totem.RingStore;
-import carousel.api.totem.Totem;
-import carousel.api.totem.TotemFactory;
-import carousel.api.totem.TotemListener;
 import carousel.engine.internal.health.RingProblems;
 import carousel.engine.internal.process.SchedulingMonitor;
 import carousel.engine.internal.reload.ConfigurationChanges;
@@ -130,13 +130,14 @@ final class NodeEngine implements TotemListener, ConfigurationChanges.Node {
             Owner owner) {
         this.loop = loop;
         this.owner = owner;
-        ring = new RingOverLinks(configuration, loop, knetFactory, totemFactory, ringStore, this);
+        schedulingWatch = new SchedulingMonitor(loop, this::toleratedPauseMillis);
+        ring = new RingOverLinks(
+                configuration, loop, knetFactory, totemFactory, ringStore, this, schedulingWatch::afterHeartbeat);
         knet = ring.knet();
         totem = ring.totem();
         FileOperations files = new FileOperations(loop, this::toleratedPauseMillis);
         live = new RunningConfiguration(configuration, knet, totem, new LogChanges(files, owner::log));
         synchronisation = new Synchronisation(totem, loop, () -> NodeNames.of(configuration()), this::synchronised);
-        schedulingWatch = new SchedulingMonitor(loop, this::toleratedPauseMillis);
         changes = new ConfigurationChanges(owner, live, loop, files, this);
         hostNames = new HostNameTracker(live, knet::links, owner::lookUp, this, loop);
         port = new EngineServiceContext(
@@ -199,7 +200,6 @@ final class NodeEngine implements TotemListener, ConfigurationChanges.Node {
             }
             return services.attach(service, port);
         });
-        services.reportIdConflicts(live.get());
         return attached;
     }
 
@@ -491,7 +491,6 @@ final class NodeEngine implements TotemListener, ConfigurationChanges.Node {
     public void changed(ReloadPlan change, BiConsumer<ClusterService, ReloadPlan> notification) {
         schedulingWatch.toleratedPauseChanged();
         hostNames.schedule();
-        services.reportIdConflicts(change.next());
         services.each(service -> notification.accept(service, change));
     }
 }

@@ -4,21 +4,21 @@ import carousel.api.CorosyncException;
 import carousel.api.CorosyncStatus;
 import carousel.api.cmap.CmapValue;
 import carousel.api.config.ClusterConfiguration;
-import carousel.api.config.ConfigurationDraft;
 import carousel.api.config.ConfigurationException;
 import carousel.api.config.ConfigurationProblem;
-import carousel.api.config.ConfigurationReader;
 import carousel.api.config.LoggingConfiguration;
+import carousel.api.internal.ExitStatus;
 import carousel.api.internal.ServiceAttachments.Attachment;
 import carousel.api.internal.SubsystemLog;
-import carousel.api.knet.DirectLinksFactory;
-import carousel.api.knet.KnetFactory;
-import carousel.api.log.Priority;
+import carousel.api.internal.config.ConfigurationDraft;
+import carousel.api.internal.config.ConfigurationReader;
+import carousel.api.internal.knet.DirectLinksFactory;
+import carousel.api.internal.knet.KnetFactory;
+import carousel.api.internal.log.Priority;
+import carousel.api.internal.totem.TotemFactory;
 import carousel.api.loop.EventLoop;
-import carousel.api.node.ExitStatus;
 import carousel.api.process.ThreadPools;
 import carousel.api.service.ClusterService;
-import carousel.api.totem.TotemFactory;
 import carousel.common.log.Futures;
 import carousel.common.log.LogLimiter;
 import carousel.engine.internal.process.ProcessExit;
@@ -148,9 +148,6 @@ final class NodeLifecycle implements NodeEngine.Owner {
             environment.applySystemSettings(configuration.system());
             RingIdFile ringId = new RingIdFile(directory, configuration.local().nodeId());
             ringIdFile = ringId;
-            if (Boolean.parseBoolean(bundle.getProperty("carousel.unstored.promises"))) {
-                ringId.assumeUnstoredPromises(configuration);
-            }
             LoopWait.run(loop, () -> createEngine(configuration, links, ringId));
             registration.register(() -> state.get() == State.RUNNING);
             onLoop(steps::componentStarted);

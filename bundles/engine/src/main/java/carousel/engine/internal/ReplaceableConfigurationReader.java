@@ -2,12 +2,12 @@ package carousel.engine.internal;
 
 import carousel.api.cmap.CmapValue;
 import carousel.api.config.ClusterConfiguration;
-import carousel.api.config.ConfigurationDraft;
 import carousel.api.config.ConfigurationException;
 import carousel.api.config.ConfigurationProblem;
-import carousel.api.config.ConfigurationReader;
 import carousel.api.config.ReloadPlan;
-import carousel.api.node.ExitStatus;
+import carousel.api.internal.ExitStatus;
+import carousel.api.internal.config.ConfigurationDraft;
+import carousel.api.internal.config.ConfigurationReader;
 import java.net.InetAddress;
 import java.nio.file.Path;
 import java.util.Dictionary;

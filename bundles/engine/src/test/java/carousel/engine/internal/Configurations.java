@@ -3,8 +3,6 @@ package carousel.engine.internal;
 import carousel.api.cmap.CmapValue;
 import carousel.api.config.AccessRules;
 import carousel.api.config.ClusterConfiguration;
-import carousel.api.config.ConfigurationDraft;
-import carousel.api.config.ConfigurationReader;
 import carousel.api.config.InterfaceConfiguration;
 import carousel.api.config.LoggingConfiguration;
 import carousel.api.config.NodeConfiguration;
@@ -12,17 +10,21 @@ import carousel.api.config.QuorumConfiguration;
 import carousel.api.config.ReloadPlan;
 import carousel.api.config.ReloadPlan.LinkChange;
 import carousel.api.config.SystemConfiguration;
+import carousel.api.internal.config.ConfigurationDraft;
+import carousel.api.internal.config.ConfigurationReader;
 import carousel.api.knet.KnetSettings;
 import carousel.api.totem.TotemSettings;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.nio.file.Path;
+import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -118,12 +120,17 @@ public final class Configurations {
                 throw new AssertionError(e);
             }
         }
-        return new NodeConfiguration(id, "node" + id, addresses);
+        return new NodeConfiguration(id, "node" + id, addresses, Collections.emptySortedMap());
     }
 
     /** Returns a reader that supports only the initial read. */
     @FunctionalInterface
     interface FirstReading extends ConfigurationReader {
+        @Override
+        default CompletableFuture<List<InetAddress>> lookUp(String hostName) {
+            return CompletableFuture.failedFuture(new UnsupportedOperationException(hostName));
+        }
+
         @Override
         default ClusterConfiguration check(Path file, @Nullable String hostName) {
             throw new AssertionError("nothing is only checked");

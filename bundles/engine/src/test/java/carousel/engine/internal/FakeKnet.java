@@ -1,17 +1,17 @@
 package carousel.engine.internal;
 
 import carousel.api.crypto.CryptoSettings;
-import carousel.api.knet.AccessRule;
+import carousel.api.internal.knet.AccessRule;
+import carousel.api.internal.knet.Knet;
+import carousel.api.internal.knet.KnetFactory;
+import carousel.api.internal.knet.KnetListener;
+import carousel.api.internal.knet.LinkSettings;
 import carousel.api.knet.Channel;
 import carousel.api.knet.ChannelListener;
 import carousel.api.knet.CompressionSettings;
-import carousel.api.knet.Knet;
-import carousel.api.knet.KnetFactory;
-import carousel.api.knet.KnetListener;
 import carousel.api.knet.KnetSettings;
 import carousel.api.knet.KnetStatistics;
 import carousel.api.knet.LinkPolicy;
-import carousel.api.knet.LinkSettings;
 import carousel.api.knet.LinkStatus;
 import carousel.api.loop.EventLoop;
 import java.nio.ByteBuffer;

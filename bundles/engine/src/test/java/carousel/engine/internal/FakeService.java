@@ -1,10 +1,10 @@
 package carousel.engine.internal;
 
 import carousel.api.config.ClusterConfiguration;
-import carousel.api.service.GroupService;
+import carousel.api.internal.service.GroupService;
+import carousel.api.internal.totem.MessageGroup;
 import carousel.api.service.RequestHeader;
 import carousel.api.service.ServiceContext;
-import carousel.api.totem.MessageGroup;
 import carousel.api.totem.RingId;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;

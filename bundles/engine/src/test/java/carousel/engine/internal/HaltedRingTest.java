@@ -4,13 +4,13 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import carousel.api.config.ClusterConfiguration;
-import carousel.api.diagnosis.Problem;
+import carousel.api.internal.diagnosis.Problem;
+import carousel.api.internal.totem.RingStore;
+import carousel.api.internal.totem.TotemFactory;
+import carousel.api.internal.totem.TotemNetwork;
 import carousel.api.knet.KnetSettings;
 import carousel.api.service.ClusterService;
 import carousel.api.service.ServiceContext;
-import carousel.api.totem.RingStore;
-import carousel.api.totem.TotemFactory;
-import carousel.api.totem.TotemNetwork;
 import carousel.api.totem.TotemSettings;
 import carousel.itest.doubles.ManualLoop;
 import carousel.totem.internal.TotemComponent;

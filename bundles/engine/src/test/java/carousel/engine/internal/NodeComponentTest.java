@@ -14,10 +14,10 @@ import carousel.api.config.ConfigurationException;
 import carousel.api.config.ConfigurationProblem;
 import carousel.api.config.LoggingConfiguration;
 import carousel.api.internal.StoredDeployments;
+import carousel.api.internal.log.LogTargets;
 import carousel.api.knet.LinkStatistics;
 import carousel.api.knet.LinkStatus;
 import carousel.api.knet.TrafficStatistics;
-import carousel.api.log.LogTargets;
 import carousel.api.node.Node;
 import carousel.api.node.NodeStatus;
 import carousel.api.totem.RingId;
@@ -161,10 +161,9 @@ class NodeComponentTest {
     }
 
     @Test
-    @SuppressWarnings("deprecation") // the released name must still work
     void ringWaitsForRegisteredStartupTasks() {
         CompletableFuture<Void> sockets = new CompletableFuture<>();
-        whenRegistered = node -> node.startsWith(sockets);
+        whenRegistered = node -> node.delayStartUntil(sockets);
         start();
         loop.advanceMillis(1000);
         assertEquals("register", log.get(log.size() - 1));

@@ -2,8 +2,8 @@ package carousel.engine.internal;
 
 import carousel.api.cmap.CmapValue;
 import carousel.api.config.ClusterConfiguration;
-import carousel.api.config.ConfigurationDraft;
 import carousel.api.config.LoggingConfiguration;
+import carousel.api.internal.config.ConfigurationDraft;
 import java.net.InetAddress;
 import java.nio.file.Path;
 import java.util.List;

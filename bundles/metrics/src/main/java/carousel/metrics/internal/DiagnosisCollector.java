@@ -3,16 +3,14 @@ package carousel.metrics.internal;
 import static carousel.metrics.internal.SnapshotBuilders.count;
 import static carousel.metrics.internal.SnapshotBuilders.point;
 
-import carousel.api.diagnosis.Diagnosis;
-import carousel.api.diagnosis.Finding;
+import carousel.api.internal.diagnosis.Diagnosis;
+import carousel.api.internal.diagnosis.Finding;
 import carousel.api.knet.NodeReport;
 import carousel.api.knet.PathReport;
 import carousel.api.knet.PathState;
 import carousel.api.knet.PeerReport;
-import carousel.api.node.Node;
 import carousel.api.totem.FailoverStatus;
 import carousel.api.totem.NodeFault;
-import io.prometheus.metrics.model.registry.MultiCollector;
 import io.prometheus.metrics.model.snapshots.CounterSnapshot;
 import io.prometheus.metrics.model.snapshots.GaugeSnapshot;
 import io.prometheus.metrics.model.snapshots.Labels;
@@ -23,7 +21,7 @@ import java.util.Locale;
 import java.util.Map;
 
 /** Exports the faults that {@code carousel doctor} finds, and the counters of the failure detector. */
-final class DiagnosisCollector implements MultiCollector {
+final class DiagnosisCollector {
     private static final Metric FAULT = Metric.gauge(
             "carousel_fault",
             "Current faults; the value is the number of affected network paths, or 1 for other faults",
@@ -45,18 +43,9 @@ final class DiagnosisCollector implements MultiCollector {
 
     static final List<Metric> METRICS = List.of(FAULT, LOSS, FAST_FAILOVER, EVENTS, RETRANSMISSIONS);
 
-    private final Node node;
+    private DiagnosisCollector() {}
 
-    DiagnosisCollector(Node node) {
-        this.node = node;
-    }
-
-    @Override
-    public MetricSnapshots collect() {
-        Diagnosis diagnosis = MonitoringQueries.await(Diagnosis.of(node), "diagnosis");
-        if (diagnosis == null) {
-            return MetricSnapshots.of();
-        }
+    static MetricSnapshots collect(Diagnosis diagnosis) {
         FailoverStatus failover = diagnosis.failover();
         return MetricSnapshots.of(
                 faults(diagnosis.findings()),

@@ -5,32 +5,30 @@ import static carousel.metrics.internal.SnapshotBuilders.point;
 import carousel.api.cmap.Cmap;
 import carousel.api.cmap.CmapMap;
 import carousel.api.cmap.CmapValue;
+import carousel.api.internal.NodeSnapshot;
+import carousel.api.internal.config.AddressText;
+import carousel.api.knet.LinkStatus;
+import carousel.api.node.NodeStatus;
 import carousel.api.quorum.NodeVotes;
-import carousel.api.quorum.Quorum;
-import carousel.api.quorum.Votequorum;
+import carousel.api.quorum.QuorumState;
 import carousel.api.quorum.VotequorumInfo;
-import io.prometheus.metrics.model.registry.MultiCollector;
 import io.prometheus.metrics.model.snapshots.GaugeSnapshot;
 import io.prometheus.metrics.model.snapshots.Labels;
 import io.prometheus.metrics.model.snapshots.MetricSnapshots;
-import java.util.Collections;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
-import java.util.TreeMap;
-import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.jspecify.annotations.Nullable;
+import java.util.stream.Collectors;
 
 /**
  * Exports the Corosync metrics of ClusterLabs' {@code ha_cluster_exporter} under the same names, so that existing
  * dashboards and alerts keep working.
  */
-final class HaClusterCollector implements MultiCollector {
+final class HaClusterCollector {
     private static final Metric QUORATE =
             Metric.gauge("ha_cluster_corosync_quorate", "Whether or not the cluster is quorate");
     private static final Metric VOTES =
@@ -54,41 +52,26 @@ final class HaClusterCollector implements MultiCollector {
     static final List<Metric> METRICS = List.of(QUORATE, VOTES, MEMBER_VOTES, RINGS, RING_ERRORS);
 
     private static final Pattern NODE_KEY = Pattern.compile("nodelist\\.node\\.(\\d+)\\.(nodeid|name)");
-    private static final Pattern ADDRESS = Pattern.compile("r\\((\\d+)\\) ip\\(([^)]*)\\)");
-    private static final Pattern CONNECTED = Pattern.compile("stats\\.knet\\.node(\\d+)\\.link(\\d+)\\.connected");
 
-    private final Cmap cmap;
-    private final Supplier<@Nullable Quorum> quorum;
-    private final Supplier<@Nullable Votequorum> votequorum;
+    private HaClusterCollector() {}
 
-    HaClusterCollector(Cmap cmap, Supplier<@Nullable Quorum> quorum, Supplier<@Nullable Votequorum> votequorum) {
-        this.cmap = cmap;
-        this.quorum = quorum;
-        this.votequorum = votequorum;
-    }
-
-    @Override
-    public MetricSnapshots collect() {
+    /** @param cmap has the nodelist of the ring, even on a satellite */
+    static MetricSnapshots collect(NodeSnapshot node, Cmap cmap) {
         MetricSnapshots.Builder snapshots = MetricSnapshots.builder();
-        Quorum currentQuorum = quorum.get();
-        Votequorum votes = votequorum.get();
-        VotequorumInfo info = votes == null ? null : MonitoringQueries.await(votes.info(0), "votes");
-        if (currentQuorum != null) {
+        QuorumState quorum = node.quorum();
+        VotequorumInfo info = node.votes();
+        if (quorum != null) {
             snapshots.metricSnapshot(QUORATE.newGauge()
-                    .dataPoint(point(Labels.EMPTY, currentQuorum.state().quorate() ? 1 : 0))
+                    .dataPoint(point(Labels.EMPTY, quorum.quorate() ? 1 : 0))
                     .build());
         }
-        if (votes != null && info != null) {
+        if (info != null) {
             snapshots.metricSnapshot(votes(info));
-            List<NodeVotes> nodes = MonitoringQueries.await(votes.nodes(), "nodes");
-            if (nodes != null) {
-                snapshots.metricSnapshot(members(nodes, info));
+            if (!node.nodeVotes().isEmpty()) {
+                snapshots.metricSnapshot(members(node.nodeVotes(), info, names(cmap)));
             }
-            if (currentQuorum != null) {
-                addRings(
-                        snapshots,
-                        info.node().nodeId(),
-                        currentQuorum.state().ring().toString());
+            if (quorum != null) {
+                addRings(snapshots, node, quorum.ring().toString());
             }
         }
         return snapshots.build();
@@ -103,9 +86,9 @@ final class HaClusterCollector implements MultiCollector {
                 .build();
     }
 
-    private GaugeSnapshot members(List<NodeVotes> nodes, VotequorumInfo info) {
+    private static GaugeSnapshot members(List<NodeVotes> nodes, VotequorumInfo info, Map<String, String> names) {
         int localId = info.node().nodeId();
-        Map<String, String> names = names();
+
         GaugeSnapshot.Builder members = MEMBER_VOTES.newGauge();
         for (NodeVotes node : nodes) {
             if (node.state() == NodeVotes.State.MEMBER) {
@@ -123,10 +106,15 @@ final class HaClusterCollector implements MultiCollector {
         return members.build();
     }
 
-    private Map<String, String> names() {
+    private static Map<String, String> names(Cmap cmap) {
+        SortedMap<String, CmapValue> nodelist =
+                MonitoringQueries.await(cmap.entries(CmapMap.ICMAP, "nodelist."), "nodelist");
+        if (nodelist == null) {
+            return Map.of();
+        }
         Map<String, String> ids = new HashMap<>();
         Map<String, String> names = new HashMap<>();
-        entries(CmapMap.ICMAP, "nodelist.").forEach((key, value) -> {
+        nodelist.forEach((key, value) -> {
             Matcher matcher = NODE_KEY.matcher(key);
             if (matcher.matches()) {
                 (matcher.group(2).equals("name") ? names : ids).put(matcher.group(1), value.toString());
@@ -134,48 +122,32 @@ final class HaClusterCollector implements MultiCollector {
         });
         Map<String, String> namesById = new HashMap<>();
         ids.forEach((position, id) -> namesById.put(id, names.getOrDefault(position, id)));
-        return namesById;
-    }
-
-    private SortedMap<String, CmapValue> entries(CmapMap map, String prefix) {
-        SortedMap<String, CmapValue> entries = MonitoringQueries.await(cmap.entries(map, prefix), prefix + "*");
-        return entries == null ? new TreeMap<>() : entries;
+        return Map.copyOf(namesById);
     }
 
     /** Returns the links that fail to reach a peer that another link reaches. Unreachable peers are ignored. */
-    private Set<Integer> faultyLinks(String localId) {
-        Set<String> reachable = new HashSet<>();
-        Map<Integer, Set<String>> unreached = new HashMap<>();
-        entries(CmapMap.STATS, "stats.knet.node").forEach((key, value) -> {
-            Matcher matcher = CONNECTED.matcher(key);
-            if (!matcher.matches() || matcher.group(1).equals(localId)) {
-                return;
-            }
-            if (value.toString().equals("0")) {
-                unreached
-                        .computeIfAbsent(Integer.valueOf(matcher.group(2)), link -> new HashSet<>())
-                        .add(matcher.group(1));
-            } else {
-                reachable.add(matcher.group(1));
-            }
-        });
-        unreached.values().removeIf(peers -> Collections.disjoint(peers, reachable));
-        return unreached.keySet();
+    private static Set<Integer> faultyLinks(NodeStatus status) {
+        Set<Integer> reachable = status.links().stream()
+                .filter(link -> link.connected() && link.hostId() != status.nodeId())
+                .map(LinkStatus::hostId)
+                .collect(Collectors.toSet());
+        return status.links().stream()
+                .filter(link -> !link.connected() && reachable.contains(link.hostId()))
+                .map(LinkStatus::linkNumber)
+                .collect(Collectors.toSet());
     }
 
     /** Adds the link metrics. {@code ha_cluster_exporter} calls links "rings". */
-    private void addRings(MetricSnapshots.Builder snapshots, int localId, String ringId) {
-        String local = Integer.toUnsignedString(localId);
-        Set<Integer> faulty = faultyLinks(local);
-        Map<Integer, String> addresses = new HashMap<>();
-        entries(CmapMap.ICMAP, "runtime.members." + local + ".ip")
-                .values()
-                .forEach(value -> ADDRESS.matcher(value.toString())
-                        .results()
-                        .forEach(result -> addresses.put(Integer.valueOf(result.group(1)), result.group(2))));
+    private static void addRings(MetricSnapshots.Builder snapshots, NodeSnapshot node, String ringId) {
+        String local = Integer.toUnsignedString(node.status().nodeId());
+        Set<Integer> faulty = faultyLinks(node.status());
         GaugeSnapshot.Builder rings = RINGS.newGauge();
-        addresses.forEach((number, address) -> rings.dataPoint(
-                point(RINGS.labels(ringId, local, number.toString(), address), faulty.contains(number) ? 0 : 1)));
+        node.configuration()
+                .local()
+                .addresses()
+                .forEach((number, address) -> rings.dataPoint(point(
+                        RINGS.labels(ringId, local, number.toString(), AddressText.of(address)),
+                        faulty.contains(number) ? 0 : 1)));
         snapshots.metricSnapshot(rings.build());
         snapshots.metricSnapshot(RING_ERRORS
                 .newGauge()

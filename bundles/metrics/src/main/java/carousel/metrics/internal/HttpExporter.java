@@ -8,11 +8,10 @@ import io.prometheus.metrics.exporter.httpserver.HealthyHandler;
 import io.prometheus.metrics.model.registry.MultiCollector;
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ExecutorService;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -71,7 +70,7 @@ final class HttpExporter implements AutoCloseable {
             close(); // the server has started its timer threads
             throw e;
         }
-        LOG.info("Metrics are served at http://{}:{}/metrics", address, port());
+        LOG.info("Metrics are served at http://{}:{} with the path /metrics", address, port());
     }
 
     private void setUp(ReadinessCheck readiness, HostCheck hostCheck) {
@@ -93,40 +92,32 @@ final class HttpExporter implements AutoCloseable {
         return metrics;
     }
 
-    /** Starts a server on each configured port. A failure is logged and does not stop the node. */
-    static List<HttpExporter> startAll(
+    /** Starts the server, unless it is disabled. A failure is logged and does not stop the node. */
+    static Optional<HttpExporter> start(
             Supplier<List<MultiCollector>> collectors, ReadinessCheck readiness, MetricsSettings settings) {
-        List<HttpExporter> started = new ArrayList<>();
-        String address = settings.httpAddress();
-        for (int port : settings.httpPortsOnHost(Path.of("/"))) {
-            try {
-                started.add(new HttpExporter(collectors, readiness, address, port, settings.httpHosts()));
-            } catch (OutOfMemoryError e) {
-                if (!ThreadStartException.matches(e)) {
-                    throw e;
-                }
-                LOG.error(
-                        "Cannot serve metrics at {}:{}, because the node is at its task limit. Restart the node.",
-                        address,
-                        port);
-            } catch (IOException | RuntimeException e) {
-                if (port == settings.httpPorts().get(0)) {
-                    LOG.error(
-                            "Cannot serve metrics at {}:{} (http.address and http.port in"
-                                    + " etc/carousel.metrics.cfg): {}",
-                            address,
-                            port,
-                            e.getMessage());
-                } else {
-                    LOG.info(
-                            "Cannot also serve metrics on port {}, the default of earlier releases: {}."
-                                    + " The main metrics port is not affected.",
-                            port,
-                            e.getMessage());
-                }
-            }
+        if (settings.httpPort().isEmpty()) {
+            return Optional.empty();
         }
-        return started;
+        String address = settings.httpAddress();
+        int port = settings.httpPort().getAsInt();
+        try {
+            return Optional.of(new HttpExporter(collectors, readiness, address, port, settings.httpHosts()));
+        } catch (OutOfMemoryError e) {
+            if (!ThreadStartException.matches(e)) {
+                throw e;
+            }
+            LOG.error(
+                    "Cannot serve metrics at {}:{}, because the node is at its task limit. Restart the node.",
+                    address,
+                    port);
+        } catch (IOException | RuntimeException e) {
+            LOG.error(
+                    "Cannot serve metrics at {}:{} (http.address and http.port in etc/carousel.metrics.cfg): {}",
+                    address,
+                    port,
+                    e.getMessage());
+        }
+        return Optional.empty();
     }
 
     int port() {

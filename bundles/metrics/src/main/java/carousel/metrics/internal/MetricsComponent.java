@@ -1,18 +1,16 @@
 package carousel.metrics.internal;
 
 import carousel.api.cmap.Cmap;
-import carousel.api.diagnosis.ClusterHealth;
+import carousel.api.internal.NodeSnapshot;
 import carousel.api.node.Node;
 import carousel.api.process.ThreadPools;
 import carousel.api.quorum.Quorum;
-import carousel.api.quorum.Votequorum;
-import carousel.api.satellite.SatelliteOverview;
-import carousel.api.satellite.Satellites;
 import io.prometheus.metrics.model.registry.MultiCollector;
 import java.lang.management.ManagementFactory;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
@@ -40,16 +38,10 @@ public final class MetricsComponent {
     @Reference(cardinality = ReferenceCardinality.OPTIONAL, policyOption = ReferencePolicyOption.GREEDY)
     volatile @Nullable Quorum quorum;
 
-    @Reference(cardinality = ReferenceCardinality.OPTIONAL, policyOption = ReferencePolicyOption.GREEDY)
-    volatile @Nullable Votequorum votequorum;
-
-    @Reference(cardinality = ReferenceCardinality.OPTIONAL, policyOption = ReferencePolicyOption.GREEDY)
-    volatile @Nullable Satellites satellites;
-
     @Reference(service = Supplier.class, target = "(carousel.certificates=*)", policy = ReferencePolicy.DYNAMIC)
     volatile List<Supplier<CompletionStage<Map<String, Map.Entry<Instant, Instant>>>>> certificates = List.of();
 
-    private final List<HttpExporter> exporters;
+    private final Optional<HttpExporter> exporter;
     private final @Nullable StatisticsBeans beans;
 
     /** Starts the exporters. The component is active only while a node is running. */
@@ -59,11 +51,10 @@ public final class MetricsComponent {
             Map<String, Object> properties,
             @Reference Cmap cmap,
             @Reference Node node,
-            @Reference ClusterHealth health) {
+            @Reference NodeSnapshot.Source snapshots) {
         MetricsSettings settings =
                 MetricsSettings.of(properties, problem -> LOG.error("etc/carousel.metrics.cfg: {}.", problem));
-        Supplier<List<MultiCollector>> collectors = () -> collectors(
-                node, health, cmap, () -> quorum, () -> votequorum, this::satelliteOverview, () -> certificates);
+        Supplier<List<MultiCollector>> collectors = () -> collectors(snapshots, cmap, () -> certificates);
         String name = bundle.getProperty("carousel.node");
         beans = settings.isJmxEnabled()
                 ? new StatisticsBeans(
@@ -72,8 +63,8 @@ public final class MetricsComponent {
                         name == null ? "" : name,
                         MetricsComponent::schedule)
                 : null;
-        // This comes last, because a failed activation would leave the ports open.
-        exporters = HttpExporter.startAll(collectors, new ReadinessCheck(node, () -> quorum), settings);
+        // This comes last, because a failed activation would leave the port open.
+        exporter = HttpExporter.start(collectors, new ReadinessCheck(node, () -> quorum), settings);
     }
 
     private static void schedule(Runnable task, long delayMillis) {
@@ -81,33 +72,20 @@ public final class MetricsComponent {
                 .execute(task);
     }
 
-    private @Nullable SatelliteOverview satelliteOverview() {
-        Satellites present = satellites;
-        return present == null ? null : MonitoringQueries.await(present.overview(), "satellites");
-    }
-
     static List<MultiCollector> collectors(
-            Node node,
-            ClusterHealth health,
+            NodeSnapshot.Source snapshots,
             Cmap cmap,
-            Supplier<@Nullable Quorum> quorum,
-            Supplier<@Nullable Votequorum> votequorum,
-            Supplier<@Nullable SatelliteOverview> satellites,
             Supplier<List<Supplier<CompletionStage<Map<String, Map.Entry<Instant, Instant>>>>>> certificates) {
         return List.of(
                 new MapCollector(cmap),
-                new DiagnosisCollector(node),
-                new ProblemCollector(health),
-                new QuorumCollector(quorum, votequorum),
-                new SatelliteCollector(satellites),
+                new SnapshotCollector(snapshots, cmap),
                 new CertificateCollector(certificates),
-                new ProcessCollector(),
-                new HaClusterCollector(cmap, quorum, votequorum));
+                new ProcessCollector());
     }
 
     @Deactivate
     void deactivate() {
-        exporters.forEach(HttpExporter::close);
+        exporter.ifPresent(HttpExporter::close);
         if (beans != null) {
             beans.close();
         }

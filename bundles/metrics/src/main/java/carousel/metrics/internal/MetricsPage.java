@@ -1,11 +1,13 @@
 package carousel.metrics.internal;
 
 import static java.net.HttpURLConnection.HTTP_INTERNAL_ERROR;
-import static java.net.HttpURLConnection.HTTP_NOT_ACCEPTABLE;
 import static java.net.HttpURLConnection.HTTP_OK;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpHandler;
+import io.prometheus.metrics.expositionformats.ExpositionFormatWriter;
+import io.prometheus.metrics.expositionformats.OpenMetricsTextFormatWriter;
+import io.prometheus.metrics.expositionformats.PrometheusTextFormatWriter;
 import io.prometheus.metrics.model.registry.MetricNameFilter;
 import io.prometheus.metrics.model.registry.MultiCollector;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
@@ -17,8 +19,8 @@ import java.net.URI;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Locale;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.stream.Stream;
 import java.util.zip.GZIPOutputStream;
 import org.slf4j.Logger;
@@ -41,25 +43,18 @@ final class MetricsPage implements HttpHandler {
     @Override
     public void handle(HttpExchange exchange) throws IOException {
         try (exchange) {
-            Optional<ScrapeFormat> format = ScrapeFormat.choose(preferences(exchange, "Accept"));
-            if (format.isPresent()) {
-                scrape(exchange, format.get());
-            } else {
-                NodePages.respond(
-                        exchange,
-                        HTTP_NOT_ACCEPTABLE,
-                        "The header Accept allows no format of this node. Add text/plain or"
-                                + " application/openmetrics-text.\n");
-            }
+            scrape(exchange);
         }
     }
 
-    private void scrape(HttpExchange exchange, ScrapeFormat format) throws IOException {
-        boolean compresses = preferences(exchange, "Accept-Encoding").stream()
-                .anyMatch(encoding -> encoding.name().equals("gzip") && encoding.quality() > 0);
+    private void scrape(HttpExchange exchange) throws IOException {
+        ExpositionFormatWriter format = accepts(exchange, "Accept", "application/openmetrics-text")
+                ? OpenMetricsTextFormatWriter.create()
+                : PrometheusTextFormatWriter.create();
+        boolean compresses = accepts(exchange, "Accept-Encoding", "gzip");
         ByteArrayOutputStream body = new ByteArrayOutputStream();
         try (OutputStream out = compresses ? new GZIPOutputStream(body) : body) {
-            format.writer().write(out, collect(exchange.getRequestURI()));
+            format.write(out, collect(exchange.getRequestURI()));
         } catch (IOException | RuntimeException e) {
             LOG.debug("Cannot collect the metrics", e);
             NodePages.respond(exchange, HTTP_INTERNAL_ERROR, "Cannot collect the metrics: " + e + "\n");
@@ -68,7 +63,7 @@ final class MetricsPage implements HttpHandler {
         if (compresses) {
             exchange.getResponseHeaders().set("Content-Encoding", "gzip");
         }
-        NodePages.respond(exchange, HTTP_OK, format.contentType(), body.toByteArray());
+        NodePages.respond(exchange, HTTP_OK, format.getContentType(), body.toByteArray());
     }
 
     /** Returns all metrics, or only those that the request names in parameters {@code name[]}. */
@@ -85,7 +80,11 @@ final class MetricsPage implements HttpHandler {
                         MetricNameFilter.builder().nameMustBeEqualTo(names).build());
     }
 
-    private static List<Preference> preferences(HttpExchange exchange, String header) {
-        return Preference.parse(exchange.getRequestHeaders().getOrDefault(header, List.of()));
+    /** Returns whether a header lists a format or an encoding, other than with the weight 0. */
+    private static boolean accepts(HttpExchange exchange, String header, String name) {
+        return exchange.getRequestHeaders().getOrDefault(header, List.of()).stream()
+                .flatMap(line ->
+                        Stream.of(line.toLowerCase(Locale.ROOT).replace(" ", "").split(",")))
+                .anyMatch(entry -> (entry + ";").startsWith(name + ";") && !entry.matches(".*;q=0(\\.0*)?"));
     }
 }

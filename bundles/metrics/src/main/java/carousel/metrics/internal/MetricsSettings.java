@@ -4,30 +4,23 @@ import carousel.text.SettingsFile;
 import carousel.text.value.Key;
 import carousel.text.value.KeyTable;
 import carousel.text.value.ValueReader;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.OptionalInt;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 
 /**
  * The settings in {@code etc/carousel.metrics.cfg}.
  *
  * @param httpAddress {@code http.address}: where the web server listens
- * @param httpPorts the value of {@code http.port} (0 means any free port), or both default ports if it is not set;
- *     empty if the web server is disabled
+ * @param httpPort {@code http.port}, where 0 means any free port; empty if the web server is disabled
  * @param httpHosts {@code http.hosts}: further names of the web server, in lower case
  * @param isJmxEnabled {@code jmx.enabled}: whether JMX beans are registered
  */
-record MetricsSettings(String httpAddress, List<Integer> httpPorts, List<String> httpHosts, boolean isJmxEnabled) {
+record MetricsSettings(String httpAddress, OptionalInt httpPort, List<String> httpHosts, boolean isJmxEnabled) {
     static final String PID = "carousel.metrics";
-    static final int DEFAULT_PORT = 9666;
-
-    /** The second default port, kept for scrapers that were set up for Carousel 0.2.0. */
-    static final int LEGACY_PORT = 9664;
 
     private static final KeyTable TABLE = new KeyTable("metrics", "carousel.metrics.cfg");
 
@@ -38,8 +31,7 @@ record MetricsSettings(String httpAddress, List<Integer> httpPorts, List<String>
     private static final Key ADDRESS = TABLE.add(Key.text("http.address", "127.0.0.1"));
 
     /** The port to listen on. 0 selects a free port, which is logged. */
-    private static final Key PORT = TABLE.add(
-            Key.number("http.port").between(0, 65_535).defaultIs("both " + DEFAULT_PORT + " and " + LEGACY_PORT));
+    private static final Key PORT = TABLE.add(Key.number("http.port", 9666, 0, 65_535));
 
     /** Further host names of the server. {@code *} allows any. */
     private static final Key HOSTS = TABLE.add(Key.list("http.hosts"));
@@ -55,19 +47,12 @@ record MetricsSettings(String httpAddress, List<Integer> httpPorts, List<String>
         values.keySet().stream()
                 .filter(key -> !KEYS.contains(key))
                 .forEach(key -> problems.accept(SettingsFile.unknownKey(key, KEYS)));
-        List<Integer> ports = ports(values, problems);
+        OptionalInt port = port(values, problems);
         return new MetricsSettings(
                 ADDRESS.valueIn(values),
-                isEnabled(values, HTTP_ENABLED, problems) ? ports : List.of(),
+                isEnabled(values, HTTP_ENABLED, problems) ? port : OptionalInt.empty(),
                 hosts(HOSTS.valueIn(values), problems),
                 isEnabled(values, JMX_ENABLED, problems));
-    }
-
-    /** Returns the ports to open. ClusterLabs' exporter would fail to start if the node took its port first. */
-    List<Integer> httpPortsOnHost(Path root) {
-        boolean hasExporter = Stream.of("usr/bin", "usr/sbin", "usr/local/bin", "usr/local/sbin")
-                .anyMatch(directory -> Files.exists(root.resolve(directory).resolve("ha_cluster_exporter")));
-        return hasExporter && httpPorts.size() > 1 ? List.of(DEFAULT_PORT) : httpPorts;
     }
 
     /** Reads a flag. An invalid value counts as false, so that a typo cannot open a port. */
@@ -75,17 +60,15 @@ record MetricsSettings(String httpAddress, List<Integer> httpPorts, List<String>
         return SettingsFile.flag(values, key.name(), !values.containsKey(key.name()) && key.isOnByDefault(), problems);
     }
 
-    private static List<Integer> ports(Map<String, String> values, Consumer<String> problems) {
-        if (!values.containsKey(PORT.name())) {
-            return List.of(DEFAULT_PORT, LEGACY_PORT);
-        }
+    private static OptionalInt port(Map<String, String> values, Consumer<String> problems) {
         ValueReader<RuntimeException> reader = new ValueReader<>(
                 values,
                 ValueReader.Source.SETTINGS_FILE,
                 (key, value, expected) -> problems.accept(
                         key + " is " + value + ", expected " + expected + "; metrics are not served over HTTP"));
-        int port = reader.number(PORT.withDefault(-1));
-        return port < 0 ? List.of() : List.of(port);
+        // An invalid value must not open the default port.
+        int port = reader.number(values.containsKey(PORT.name()) ? PORT.withDefault(-1) : PORT);
+        return port < 0 ? OptionalInt.empty() : OptionalInt.of(port);
     }
 
     private static List<String> hosts(String text, Consumer<String> problems) {

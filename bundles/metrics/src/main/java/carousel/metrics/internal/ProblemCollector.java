@@ -2,11 +2,8 @@ package carousel.metrics.internal;
 
 import static carousel.metrics.internal.SnapshotBuilders.point;
 
-import carousel.api.diagnosis.ClusterHealth;
-import carousel.api.diagnosis.HealthReport;
-import carousel.api.diagnosis.Problem;
-import carousel.api.node.NodeNames;
-import io.prometheus.metrics.model.registry.MultiCollector;
+import carousel.api.internal.NodeNames;
+import carousel.api.internal.diagnosis.Problem;
 import io.prometheus.metrics.model.snapshots.GaugeSnapshot;
 import io.prometheus.metrics.model.snapshots.Labels;
 import io.prometheus.metrics.model.snapshots.MetricSnapshots;
@@ -15,7 +12,7 @@ import java.util.List;
 import java.util.Set;
 
 /** Exports the cluster's list of problems. The labels omit the messages, because a label change restarts an alert. */
-final class ProblemCollector implements MultiCollector {
+final class ProblemCollector {
     private static final Metric PROBLEM = Metric.gauge(
             "carousel_problem", "1 for each current problem of the cluster", "kind", "level", "subject", "node_name");
     private static final Metric PROBLEMS = Metric.gauge(
@@ -23,19 +20,9 @@ final class ProblemCollector implements MultiCollector {
 
     static final List<Metric> METRICS = List.of(PROBLEM, PROBLEMS);
 
-    private static final Problem UNKNOWN = new Problem(Problem.Severity.WARNING, "node_unresponsive", "", "", "");
+    private ProblemCollector() {}
 
-    private final ClusterHealth health;
-
-    ProblemCollector(ClusterHealth health) {
-        this.health = health;
-    }
-
-    @Override
-    public MetricSnapshots collect() {
-        HealthReport report = MonitoringQueries.await(health.report(), "problems");
-        List<Problem> problems = report == null ? List.of(UNKNOWN) : report.problems();
-        NodeNames names = report == null ? NodeNames.NONE : report.names();
+    static MetricSnapshots collect(List<Problem> problems, NodeNames names) {
         Set<Labels> series = new HashSet<>();
         for (Problem problem : problems) {
             if (problem.nodeIds().isEmpty()) {

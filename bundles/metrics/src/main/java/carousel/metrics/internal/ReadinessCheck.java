@@ -1,7 +1,7 @@
 package carousel.metrics.internal;
 
+import carousel.api.internal.NodeNames;
 import carousel.api.node.Node;
-import carousel.api.node.NodeNames;
 import carousel.api.node.NodeStatus;
 import carousel.api.quorum.Quorum;
 import carousel.api.quorum.QuorumState;

@@ -6,7 +6,6 @@ import static carousel.metrics.internal.SnapshotBuilders.point;
 import carousel.api.internal.CertificateValidity;
 import carousel.api.satellite.SatelliteOverview;
 import carousel.api.satellite.SatelliteStatus;
-import io.prometheus.metrics.model.registry.MultiCollector;
 import io.prometheus.metrics.model.snapshots.CounterSnapshot;
 import io.prometheus.metrics.model.snapshots.GaugeSnapshot;
 import io.prometheus.metrics.model.snapshots.Labels;
@@ -17,12 +16,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Reports the satellites and their parents on each scrape. Reports nothing on a node that is not a parent. */
-final class SatelliteCollector implements MultiCollector {
+final class SatelliteCollector {
     private static final Metric STATES =
             Metric.gauge("carousel_satellites", "Configured satellites, by state", "state");
     private static final Metric PARENT =
@@ -66,15 +64,9 @@ final class SatelliteCollector implements MultiCollector {
             PARENT_WARNING,
             MOVES);
 
-    private final Supplier<@Nullable SatelliteOverview> source;
+    private SatelliteCollector() {}
 
-    SatelliteCollector(Supplier<@Nullable SatelliteOverview> source) {
-        this.source = source;
-    }
-
-    @Override
-    public MetricSnapshots collect() {
-        SatelliteOverview overview = source.get();
+    static MetricSnapshots collect(@Nullable SatelliteOverview overview) {
         if (overview == null) {
             return new MetricSnapshots();
         }

@@ -2,6 +2,7 @@ package carousel.metrics.internal;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import carousel.api.internal.diagnosis.Diagnosis;
 import io.prometheus.metrics.model.snapshots.GaugeSnapshot;
 import io.prometheus.metrics.model.snapshots.GaugeSnapshot.GaugeDataPointSnapshot;
 import io.prometheus.metrics.model.snapshots.Labels;
@@ -11,11 +12,10 @@ import org.junit.jupiter.api.Test;
 
 class DiagnosisCollectorTest {
     private static Map<Labels, Double> gauge(FixedNode node, String name) {
-        return new DiagnosisCollector(node)
-                .collect().stream()
-                        .filter(snapshot -> snapshot.getMetadata().getName().equals(name))
-                        .flatMap(snapshot -> ((GaugeSnapshot) snapshot).getDataPoints().stream())
-                        .collect(Collectors.toMap(GaugeDataPointSnapshot::getLabels, GaugeDataPointSnapshot::getValue));
+        return DiagnosisCollector.collect(Diagnosis.of(node).join()).stream()
+                .filter(snapshot -> snapshot.getMetadata().getName().equals(name))
+                .flatMap(snapshot -> ((GaugeSnapshot) snapshot).getDataPoints().stream())
+                .collect(Collectors.toMap(GaugeDataPointSnapshot::getLabels, GaugeDataPointSnapshot::getValue));
     }
 
     @Test
@@ -28,10 +28,8 @@ class DiagnosisCollectorTest {
     }
 
     @Test
-    void exportsNoFaultForAHealthyOrStoppedNode() {
+    void exportsNoFaultForAHealthyNode() {
         FixedNode node = new FixedNode();
         assertEquals(Map.of(), gauge(node, "carousel_fault"));
-        node.stopped = true;
-        assertEquals(0, new DiagnosisCollector(node).collect().size());
     }
 }

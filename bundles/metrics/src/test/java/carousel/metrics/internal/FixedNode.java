@@ -11,17 +11,17 @@ import carousel.api.knet.PathState;
 import carousel.api.knet.PeerKind;
 import carousel.api.knet.PeerReport;
 import carousel.api.knet.Route;
-import carousel.api.node.Node;
 import carousel.api.node.NodeStatus;
 import carousel.api.totem.RingId;
 import carousel.api.totem.RingState;
 import carousel.api.totem.RingStatus;
+import carousel.itest.doubles.PartialNode;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 
 /** A node with a fixed ring status. */
-final class FixedNode implements Node {
+final class FixedNode implements PartialNode {
     RingId ring = RingId.NONE;
     boolean synchronised;
     boolean stopped;

@@ -6,10 +6,14 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import carousel.api.cmap.CmapType;
 import carousel.api.cmap.CmapValue;
+import carousel.api.knet.LinkStatistics;
+import carousel.api.knet.LinkStatus;
+import carousel.api.knet.TrafficStatistics;
 import carousel.api.quorum.NodeVotes;
 import carousel.api.quorum.VotequorumInfo;
 import carousel.api.totem.RingId;
 import carousel.itest.doubles.FakeCmap;
+import carousel.itest.doubles.Snapshots;
 import io.prometheus.metrics.model.registry.MultiCollector;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
@@ -24,6 +28,9 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
@@ -36,8 +43,7 @@ class HttpExporterTest {
 
     private final FakeCmap keys = new FakeCmap();
     private @Nullable FixedQuorum quorum;
-    private List<MultiCollector> collectors =
-            List.of(new MapCollector(keys), new QuorumCollector(() -> quorum, () -> quorum));
+    private List<MultiCollector> collectors = List.of(new MapCollector(keys));
 
     private final FixedNode node = new FixedNode();
     private final ReadinessCheck readiness = new ReadinessCheck(node, () -> quorum);
@@ -111,6 +117,8 @@ class HttpExporterTest {
 
     @Test
     void exportsQuorumAndVotes() throws Exception {
+        collectors = List.of(() ->
+                QuorumCollector.collect(Objects.requireNonNull(quorum).node(1).get()));
         quorum = new FixedQuorum(new VotequorumInfo(
                 new NodeVotes(1, NodeVotes.State.MEMBER, 1, 5, NodeVotes.DeviceFlags.NONE),
                 5,
@@ -130,6 +138,28 @@ class HttpExporterTest {
         assertEquals(List.of("corosync_quorate 1.0"), samples(), "without votes");
     }
 
+    private static LinkStatus link(int peerId, int number, boolean isConnected) {
+        TrafficStatistics none = TrafficStatistics.NONE;
+        return new LinkStatus(
+                peerId,
+                "",
+                number,
+                "udp",
+                "",
+                "",
+                true,
+                isConnected,
+                false,
+                false,
+                1,
+                0,
+                0,
+                1397,
+                0,
+                new LinkStatistics(none, none, none, none, 0, 0, 0, 0, 0, 0, List.of(), List.of()),
+                "");
+    }
+
     /** The expected names and labels come from that exporter's specification. */
     @Test
     void exportsTheMetricsOfClusterLabsExporter() throws Exception {
@@ -137,13 +167,10 @@ class HttpExporterTest {
                 new NodeVotes(1, NodeVotes.State.MEMBER, 1, 5, NodeVotes.DeviceFlags.NONE), 6, 4, 3, Set.of(), 0, ""));
         keys.with("nodelist.node.0.nodeid", CmapValue.unsigned32(1))
                 .with("nodelist.node.0.name", CmapValue.of("alpha"))
-                .with("nodelist.node.1.nodeid", CmapValue.unsigned32(2))
-                .with("runtime.members.1.ip", CmapValue.of("r(0) ip(10.0.0.1) r(1) ip(10.1.0.1) "))
-                .with("stats.knet.node1.link0.connected", CmapValue.unsigned8(0))
-                .with("stats.knet.node2.link0.connected", CmapValue.unsigned8(1))
-                .with("stats.knet.node2.link1.connected", CmapValue.unsigned8(0))
-                .with("stats.knet.node3.link1.connected", CmapValue.unsigned8(1));
-        collectors = List.of(new HaClusterCollector(keys, () -> quorum, () -> quorum));
+                .with("nodelist.node.1.nodeid", CmapValue.unsigned32(2));
+        Snapshots ring = quorum.node(2);
+        ring.links = List.of(link(1, 0, false), link(2, 0, true), link(2, 1, false), link(3, 1, true));
+        collectors = List.of(() -> HaClusterCollector.collect(ring.get(), keys));
         assertEquals(
                 List.of(
                         "ha_cluster_corosync_member_votes{local=\"false\",node=\"2\",node_id=\"2\"} 3.0",
@@ -154,8 +181,8 @@ class HttpExporterTest {
                         "ha_cluster_corosync_quorum_votes{type=\"quorum\"} 3.0",
                         "ha_cluster_corosync_quorum_votes{type=\"total_votes\"} 4.0",
                         "ha_cluster_corosync_ring_errors 1.0",
-                        "ha_cluster_corosync_rings{address=\"10.0.0.1\",node_id=\"1\",number=\"0\",ring_id=\"1.4\"} 1.0",
-                        "ha_cluster_corosync_rings{address=\"10.1.0.1\",node_id=\"1\",number=\"1\",ring_id=\"1.4\"} 0.0"),
+                        "ha_cluster_corosync_rings{address=\"192.0.2.1\",node_id=\"1\",number=\"0\",ring_id=\"1.4\"} 1.0",
+                        "ha_cluster_corosync_rings{address=\"198.51.100.1\",node_id=\"1\",number=\"1\",ring_id=\"1.4\"} 0.0"),
                 samples());
     }
 
@@ -164,15 +191,14 @@ class HttpExporterTest {
         NodeVotes.DeviceFlags voting = new NodeVotes.DeviceFlags(true, true, true, false);
         quorum = new FixedQuorum(new VotequorumInfo(
                 new NodeVotes(1, NodeVotes.State.MEMBER, 1, 5, voting), 6, 4, 3, Set.of(), 2, "Qdevice"));
-        keys.with("runtime.members.1.ip", CmapValue.of("r(0) ip(10.0.0.1) "));
-        collectors = List.of(new HaClusterCollector(keys, () -> quorum, () -> quorum));
+        Snapshots ring = quorum.node(1);
+        collectors = List.of(() -> HaClusterCollector.collect(ring.get(), keys));
         List<String> expected = List.of(
                 "ha_cluster_corosync_member_votes{local=\"false\",node=\"Qdevice\",node_id=\"0\"} 2.0",
                 "ha_cluster_corosync_ring_errors 0.0",
-                "ha_cluster_corosync_rings{address=\"10.0.0.1\",node_id=\"1\",number=\"0\",ring_id=\"1.4\"} 1.0");
+                "ha_cluster_corosync_rings{address=\"192.0.2.1\",node_id=\"1\",number=\"0\",ring_id=\"1.4\"} 1.0");
         assertTrue(samples().containsAll(expected), "without peers");
-        keys.with("stats.knet.node2.link0.connected", CmapValue.unsigned8(1))
-                .with("stats.knet.node3.link0.connected", CmapValue.unsigned8(0));
+        ring.links = List.of(link(2, 0, true), link(3, 0, false));
         assertTrue(samples().containsAll(expected), "with a peer that is off");
     }
 
@@ -194,16 +220,11 @@ class HttpExporterTest {
     }
 
     @Test
-    void portThatIsTakenDoesNotAffectTheOther() throws Exception {
+    void portThatIsTakenDoesNotStopTheNode() throws Exception {
         try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            for (List<Integer> ports : List.of(List.of(0, taken.getLocalPort()), List.of(taken.getLocalPort(), 0))) {
-                List<HttpExporter> started = HttpExporter.startAll(
-                        () -> collectors, readiness, new MetricsSettings("127.0.0.1", ports, List.of(), false));
-                assertEquals(1, started.size());
-                try (HttpExporter exporter = started.get(0)) {
-                    assertTrue(get(exporter, "/metrics").startsWith("200"));
-                }
-            }
+            MetricsSettings settings =
+                    new MetricsSettings("127.0.0.1", OptionalInt.of(taken.getLocalPort()), List.of(), false);
+            assertEquals(Optional.empty(), HttpExporter.start(() -> collectors, readiness, settings));
         }
     }
 

@@ -4,14 +4,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalInt;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 class MetricsSettingsTest {
     private final List<String> problems = new ArrayList<>();
@@ -23,9 +20,9 @@ class MetricsSettingsTest {
     @Test
     void ignoresByteOrderMarkAndWhitespace() {
         assertEquals(
-                new MetricsSettings("127.0.0.1", List.of(9666, 9664), List.of(), true),
+                new MetricsSettings("127.0.0.1", OptionalInt.of(9666), List.of(), true),
                 read(Map.of("service.pid", "carousel.metrics", "osgi.ds.satisfying.condition.target", "(a=b)")));
-        MetricsSettings expected = new MetricsSettings("::1", List.of(9705), List.of(), false);
+        MetricsSettings expected = new MetricsSettings("::1", OptionalInt.of(9705), List.of(), false);
         for (String mark : List.of("", "\ufeff", "\u00ef\u00bb\u00bf")) {
             assertEquals(
                     expected,
@@ -50,9 +47,9 @@ class MetricsSettingsTest {
 
     @Test
     void reportsInvalidSettings() {
-        assertEquals(List.of(), read(Map.of("http.port", "97x")).httpPorts());
-        assertEquals(List.of(9666, 9664), read(Map.of("http.prot", "9700")).httpPorts());
-        assertEquals(List.of(), read(Map.of("http.enabled", "flase")).httpPorts());
+        assertEquals(OptionalInt.empty(), read(Map.of("http.port", "97x")).httpPort());
+        assertEquals(OptionalInt.of(9666), read(Map.of("http.prot", "9700")).httpPort());
+        assertEquals(OptionalInt.empty(), read(Map.of("http.enabled", "flase")).httpPort());
         assertEquals(List.of(), read(Map.of("http.hosts", "a:80")).httpHosts());
         assertEquals(
                 List.of(
@@ -62,15 +59,5 @@ class MetricsSettingsTest {
                         "http.enabled is \"flase\", expected true or false",
                         "http.hosts has \"a:80\", expected a host name without a port, or *"),
                 problems);
-    }
-
-    @Test
-    void leavesTheDefaultPortOfAnInstalledExporterAlone(@TempDir Path root) throws IOException {
-        assertEquals(List.of(9666, 9664), read(Map.of()).httpPortsOnHost(root));
-
-        Files.createFile(Files.createDirectories(root.resolve("usr/bin")).resolve("ha_cluster_exporter"));
-
-        assertEquals(List.of(9666), read(Map.of()).httpPortsOnHost(root));
-        assertEquals(List.of(9664), read(Map.of("http.port", "9664")).httpPortsOnHost(root));
     }
 }

@@ -4,10 +4,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
-import carousel.api.cmap.CmapValue;
 import carousel.api.quorum.NodeVotes;
 import carousel.api.quorum.VotequorumInfo;
 import carousel.itest.doubles.FakeCmap;
+import carousel.itest.doubles.Snapshots;
 import io.prometheus.metrics.model.registry.MultiCollector;
 import io.prometheus.metrics.model.snapshots.CounterSnapshot;
 import io.prometheus.metrics.model.snapshots.MetricSnapshot;
@@ -78,14 +78,12 @@ class MonitoringFilesTest {
     private static List<MultiCollector> collectors() {
         FixedQuorum quorum = new FixedQuorum(new VotequorumInfo(
                 new NodeVotes(1, NodeVotes.State.MEMBER, 1, 1, NodeVotes.DeviceFlags.NONE), 1, 1, 1, Set.of(), 0, ""));
-        FakeCmap cmap = new FakeCmap().with("runtime.members.1.ip", CmapValue.of("r(0) ip(192.0.2.1)"));
+        Snapshots node = quorum.node(1);
+        node.connectivity = FixedNode.withLossyLink().connectivity().join();
+        node.satellites = SatelliteCollectorTest.OVERVIEW;
         return MetricsComponent.collectors(
-                FixedNode.withLossyLink(),
-                ProblemCollectorTest.healthOf(FixedNode.withLossyLink()),
-                cmap,
-                () -> quorum,
-                () -> quorum,
-                () -> SatelliteCollectorTest.OVERVIEW,
+                node,
+                new FakeCmap(),
                 () -> List.of(() -> CompletableFuture.completedFuture(
                         Map.of("of the console", Map.entry(Instant.EPOCH, Instant.EPOCH)))));
     }

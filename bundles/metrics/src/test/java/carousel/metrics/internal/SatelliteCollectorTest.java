@@ -19,20 +19,31 @@ import org.junit.jupiter.api.Test;
 class SatelliteCollectorTest {
     static final SatelliteOverview OVERVIEW = new SatelliteOverview(
             List.of(
-                    new SatelliteStatus(1001, "a", "a:5405", 2, State.CONNECTED, "", 0, Instant.ofEpochSecond(5000)),
-                    new SatelliteStatus(1002, "b", "b:5405", 0, State.UNREACHABLE, "refused", 0, null)),
+                    new SatelliteStatus(
+                            1001,
+                            "a",
+                            "a:5405",
+                            2,
+                            State.CONNECTED,
+                            "",
+                            0,
+                            Instant.ofEpochSecond(5000),
+                            "",
+                            Instant.EPOCH,
+                            ""),
+                    new SatelliteStatus(
+                            1002, "b", "b:5405", 0, State.UNREACHABLE, "refused", 0, null, "", Instant.EPOCH, "")),
             List.of(new Parent(2, 1, false)),
             new Rebalancing(Rebalancing.State.ON, "", 3),
             List.of(
-                    new Certificate("ca", Instant.ofEpochSecond(9000)),
-                    new Certificate("ca", Instant.ofEpochSecond(7000))));
+                    new Certificate("ca", Instant.ofEpochSecond(9000), Instant.EPOCH),
+                    new Certificate("ca", Instant.ofEpochSecond(7000), Instant.EPOCH)));
 
     private static Map<Labels, Double> values(String name) {
-        return new SatelliteCollector(() -> OVERVIEW)
-                .collect().stream()
-                        .filter(snapshot -> snapshot.getMetadata().getName().equals(name))
-                        .flatMap(snapshot -> ((GaugeSnapshot) snapshot).getDataPoints().stream())
-                        .collect(Collectors.toMap(point -> point.getLabels(), point -> point.getValue()));
+        return SatelliteCollector.collect(OVERVIEW).stream()
+                .filter(snapshot -> snapshot.getMetadata().getName().equals(name))
+                .flatMap(snapshot -> ((GaugeSnapshot) snapshot).getDataPoints().stream())
+                .collect(Collectors.toMap(point -> point.getLabels(), point -> point.getValue()));
     }
 
     @Test
@@ -61,6 +72,6 @@ class SatelliteCollectorTest {
 
     @Test
     void reportsNothingOnOtherNodes() {
-        assertEquals(0, new SatelliteCollector(() -> null).collect().size());
+        assertEquals(0, SatelliteCollector.collect(null).size());
     }
 }

@@ -1,6 +1,6 @@
 package carousel.console.internal.action;
 
-import carousel.api.node.NodeNames;
+import carousel.api.internal.NodeNames;
 import carousel.console.internal.view.QuorumStatus;
 import com.google.gson.annotations.SerializedName;
 import java.util.Locale;

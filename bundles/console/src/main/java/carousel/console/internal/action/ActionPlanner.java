@@ -7,21 +7,20 @@ import carousel.api.cmap.CmapMap;
 import carousel.api.cmap.CmapValue;
 import carousel.api.config.ClusterConfiguration;
 import carousel.api.config.ConfigurationException;
-import carousel.api.config.ConfigurationReader;
 import carousel.api.config.InterfaceConfiguration;
 import carousel.api.config.ReloadPlan;
-import carousel.api.internal.ClusterAssessment;
+import carousel.api.internal.NodeNames;
+import carousel.api.internal.NodeSnapshot;
 import carousel.api.internal.SupervisorDryRun;
+import carousel.api.internal.config.ConfigurationReader;
+import carousel.api.internal.maintenance.Maintenance;
 import carousel.api.knet.LinkStatus;
-import carousel.api.maintenance.Maintenance;
-import carousel.api.node.NodeNames;
 import carousel.api.node.NodeStatus;
 import carousel.api.sam.ApplicationStatus;
 import carousel.api.sam.Sam;
 import carousel.api.sam.SingletonStatus;
 import carousel.api.totem.FailoverTimes;
-import carousel.api.totem.RingState;
-import carousel.console.internal.support.Blocking;
+import carousel.common.quorum.RemainingQuorum;
 import carousel.console.internal.support.ConsoleException;
 import carousel.console.internal.support.NodeServices;
 import carousel.console.internal.view.InstalledBundle;
@@ -64,15 +63,17 @@ public final class ActionPlanner {
     }
 
     private final NodeServices services;
+    private final NodeSnapshot ring;
     private final NodeStatus status;
     private final ClusterConfiguration configuration;
     private final QuorumStatus votes;
 
     private ActionPlanner(NodeServices services) {
         this.services = services;
-        status = services.status();
-        configuration = services.configuration();
-        votes = QuorumStatus.of(services, configuration.quorum());
+        ring = services.snapshotWithoutServices();
+        status = ring.status();
+        configuration = ring.configuration();
+        votes = QuorumStatus.of(ring);
     }
 
     public static Plan of(Action action, NodeServices services) {
@@ -99,9 +100,7 @@ public final class ActionPlanner {
             case SET_WEIGHT -> new BackendPlanner(services, action.target()).setWeight(action.subject());
             case STANDBY ->
                 planner.maintenance(action)
-                        .standby(planner.assess()
-                                .prediction()
-                                .of(ClusterAssessment.Operation.STANDBY, Set.of(action.node())));
+                        .standby(services.snapshot().impactOf(NodeSnapshot.Operation.STANDBY, Set.of(action.node())));
             case UNSTANDBY -> planner.maintenance(action).unstandby();
             case MOVE_SINGLETON -> planner.maintenance(action).move();
             case CLEAR_PREFERENCE -> planner.maintenance(action).clearPreference();
@@ -225,7 +224,7 @@ public final class ActionPlanner {
                                 true,
                                 "The token may time out before the peers detect that the link is down, so the node"
                                         + " may briefly leave the ring. "
-                                        + withoutThisNode().message())
+                                        + quorumWithoutThisNode())
                         : votes.unchanged(),
                 () -> services.node().setLinkEnabled(number, false));
     }
@@ -239,7 +238,7 @@ public final class ActionPlanner {
         if (link.hostId() == status.nodeId() || !link.active() || settings == null) {
             return false;
         }
-        FailoverTimes times = Blocking.result(services.node().failoverStatus()).times();
+        FailoverTimes times = ring.diagnosis().failover().times();
         return settings.pingTimeoutMillis() >= times.toleratedPauseMillis()
                 || link.statistics().upTimesNanos().stream().anyMatch(up -> link.lastPongNanos() - up < NEW_LINK_NANOS);
     }
@@ -258,27 +257,21 @@ public final class ActionPlanner {
                     && status.links().stream()
                             .noneMatch(link -> link.hostId() == member && link.connected() && !lost.test(link))) {
                 throw new ConsoleException("Without " + what + ", " + status.nodeName() + " could not communicate with "
-                        + NodeNames.of(services.status()).name(member) + ". Stop the node instead.");
+                        + ring.names().name(member) + ". Stop the node instead.");
             }
         }
     }
 
-    /**
-     * Predicts whether the other nodes keep quorum without this node. Makes no prediction while a ring is forming,
-     * because the known votes may then include a node that has left.
-     */
-    private QuorumStatus.Outcome withoutThisNode() {
-        return status.synchronised() && status.ring().state() == RingState.OPERATIONAL
-                ? votes.without(status.nodeId(), NodeNames.of(status))
-                : new QuorumStatus.Outcome(true, "Quorum cannot be predicted while a new ring is forming.");
-    }
-
-    private ClusterAssessment assess() {
-        return services.query(ClusterAssessment.Source.class, ClusterAssessment.Source::assess);
+    /** Returns whether the other nodes keep quorum without this node, as {@code ok-to-stop} predicts it. */
+    private String quorumWithoutThisNode() {
+        return ring.isSettled()
+                ? RemainingQuorum.without(Set.of(status.nodeId()), ring).message()
+                : "Quorum cannot be predicted while a new ring is forming.";
     }
 
     private Plan stopNode() {
-        QuorumStatus.Outcome impact = QuorumStatus.Outcome.of(assess().impactOf(status.nodeId()));
+        QuorumStatus.Outcome impact =
+                QuorumStatus.Outcome.of(services.snapshot().impactOf(status.nodeId()));
         return new Plan(
                 "Stop " + status.nodeName(),
                 "Clients such as Pacemaker can veto the shutdown. Otherwise the node leaves the ring and exits."
@@ -339,7 +332,7 @@ public final class ActionPlanner {
             quorum = new QuorumStatus.Outcome(
                     true,
                     "Clients on this node lose quorum, and the other nodes may stop counting this node's votes. "
-                            + withoutThisNode().message());
+                            + quorumWithoutThisNode());
         }
         Optional<String> warning = StopWarning.of(bundle, impact, services);
         if (warning.isPresent()) {

@@ -1,7 +1,7 @@
 package carousel.console.internal.action;
 
-import carousel.api.log.Priority;
-import carousel.api.node.NodeNames;
+import carousel.api.internal.NodeNames;
+import carousel.api.internal.log.Priority;
 import carousel.common.log.Futures;
 import carousel.console.internal.support.ConsoleException;
 import carousel.console.internal.view.ActionHistory;

@@ -1,6 +1,6 @@
 package carousel.console.internal.action;
 
-import carousel.api.internal.ClusterAssessment;
+import carousel.api.internal.NodeSnapshot;
 import carousel.api.internal.ServiceId;
 import carousel.api.internal.StopImpact;
 import carousel.api.internal.SupervisorDryRun;
@@ -63,12 +63,9 @@ final class ApplicationPlanner {
 
     /** Uses the prediction for a node that provides no service any more, while the votes stay as they are. */
     private String fateOfSingleton() {
-        ClusterAssessment assessment = services.query(ClusterAssessment.Source.class, ClusterAssessment.Source::assess);
-        StopImpact impact = assessment
-                .prediction()
-                .of(
-                        ClusterAssessment.Operation.REMOVAL,
-                        Set.of(services.status().nodeId()));
+        NodeSnapshot node = services.snapshot();
+        StopImpact impact = node.impactOf(
+                NodeSnapshot.Operation.REMOVAL, Set.of(node.status().nodeId()));
         ServiceId singleton = new ServiceId(ServiceId.Kind.SINGLETON, application.name());
         if (impact.moved().contains(singleton)) {
             return "The singleton moves to another node.";
@@ -76,7 +73,7 @@ final class ApplicationPlanner {
         if (impact.answer() == StopImpact.Answer.UNKNOWN) {
             return "The singleton may then run nowhere. " + impact.message();
         }
-        return assessment.report().maintenance().frozen().contains(application.name())
+        return node.services().maintenance().frozen().contains(application.name())
                 ? "The singleton then runs nowhere, because it is frozen."
                 : "The singleton then runs nowhere, because no other node can take it over.";
     }

@@ -1,8 +1,8 @@
 package carousel.console.internal.action;
 
 import carousel.api.internal.BalancerDryRun;
-import carousel.api.maglev.BalancerStatus.PoolMember;
-import carousel.api.maglev.LoadBalancer;
+import carousel.api.internal.maglev.BalancerStatus.PoolMember;
+import carousel.api.internal.maglev.LoadBalancer;
 import carousel.console.internal.action.ActionPlanner.Plan;
 import carousel.console.internal.support.ConsoleException;
 import carousel.console.internal.support.NodeServices;

@@ -1,9 +1,9 @@
 package carousel.console.internal.action;
 
+import carousel.api.internal.NodeNames;
 import carousel.api.internal.ServiceId;
 import carousel.api.internal.StopImpact;
-import carousel.api.maintenance.MaintenanceRequest;
-import carousel.api.node.NodeNames;
+import carousel.api.internal.maintenance.MaintenanceRequest;
 import carousel.console.internal.action.ActionPlanner.Plan;
 import carousel.console.internal.support.Blocking;
 import carousel.console.internal.support.ConsoleException;

@@ -8,8 +8,8 @@ import carousel.console.internal.support.ConsoleException;
 import carousel.console.internal.support.JsonBytes;
 import carousel.console.internal.view.ConsoleReport;
 import carousel.console.internal.view.Timeline;
-import carousel.text.Json;
 import carousel.text.Printable;
+import carousel.text.json.Json;
 import java.io.BufferedOutputStream;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -57,17 +57,12 @@ public final class IncidentArchive {
     public record Summary(List<String> nodes, List<String> missing, List<Chart> charts) {
         /** Returns the summary as JSON, with the path of the archive. */
         public String json(Path file) {
-            List<Json.JsonObject> titles = IntStream.range(0, charts.size())
-                    .mapToObj(i -> new Json.JsonObject()
-                            .with("file", chartName(i))
-                            .with("title", charts.get(i).title()))
+            record Title(String file, String title) {}
+            record Archive(String file, List<String> nodes, List<String> missing, List<Title> charts) {}
+            List<Title> titles = IntStream.range(0, charts.size())
+                    .mapToObj(i -> new Title(chartName(i), charts.get(i).title()))
                     .toList();
-            return new Json.JsonObject()
-                    .with("file", file.toString())
-                    .with("nodes", nodes)
-                    .with("missing", missing)
-                    .with("charts", titles)
-                    .text();
+            return Json.text(new Archive(file.toString(), nodes, missing, titles));
         }
 
         public String text() {

@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import carousel.api.cmap.Cmap;
 import carousel.api.cmap.CmapMap;
-import carousel.api.log.FlightRecorder;
+import carousel.api.internal.log.FlightRecorder;
 import carousel.api.os.FileErrors;
 import carousel.console.internal.support.Blocking;
 import carousel.console.internal.support.ConsoleException;

@@ -1,6 +1,6 @@
 package carousel.console.internal.query;
 
-import carousel.api.maglev.BalancerStatus;
+import carousel.api.internal.maglev.BalancerStatus;
 import carousel.console.internal.support.ConsoleException;
 import carousel.console.internal.support.JsonBytes;
 import com.google.gson.JsonElement;

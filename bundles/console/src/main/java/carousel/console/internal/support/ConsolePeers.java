@@ -1,43 +1,36 @@
 package carousel.console.internal.support;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import carousel.api.cpg.Cpg;
 import carousel.api.cpg.CpgSession;
-import carousel.api.cpg.GroupChange;
 import carousel.api.cpg.GroupMember;
-import carousel.api.cpg.InternalGroup;
-import carousel.api.cpg.InternalGroupListener;
-import carousel.api.cpg.PendingRequests;
-import carousel.api.process.ThreadPools;
+import carousel.api.internal.cpg.InternalGroup;
+import carousel.common.group.EncryptedCalls;
+import carousel.common.group.PeerGroup;
+import carousel.common.group.PeerReply;
 import carousel.common.group.RejoiningSession;
-import carousel.common.log.Futures;
+import carousel.common.wire.Decoder;
+import carousel.common.wire.Encoder;
 import carousel.console.internal.view.ConsoleReport;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Exchanges messages between the consoles of a ring through a process group. Each call goes to one node, so a node that
- * hangs delays only its own calls. Thread-safe.
- *
- * <p>A message consists of its {@link Kind} (1 byte), the target node (4 bytes; 0 for all), the number of the call (8
- * bytes) and a body.
+ * Exchanges messages between the consoles of a ring. Calls are encrypted. Broadcasts are not, so they must carry neither
+ * logs nor actions. A message consists of its {@link Kind} (1 byte) and a body. Thread-safe.
  */
-public final class ConsolePeers implements InternalGroupListener, AutoCloseable {
-    static final String GROUP = InternalGroup.CONSOLE.groupName();
+public final class ConsolePeers implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger("CONSOLE");
-    private static final int ALL = 0;
-    private static final int HEADER_BYTES = 13;
-    private static final long TIMEOUT_SECONDS = 20;
+    private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
     public enum Kind {
         /** A broadcast that requests a report from every node while a browser has the console open. */
@@ -50,16 +43,18 @@ public final class ConsolePeers implements InternalGroupListener, AutoCloseable 
         DETAILS('D'),
         PREVIEW('F'),
         PERFORM('P'),
-        /** Requests the progress of an action. It goes only to a node whose response to PERFORM had a body. */
+        /** Requests the progress of an action. */
         PROGRESS('G'),
-        DIAGNOSTICS('E'),
-        RESPONSE('a'),
-        ERROR('r');
+        DIAGNOSTICS('E');
 
         private final byte code;
 
         Kind(char code) {
             this.code = (byte) code;
+        }
+
+        private boolean isBroadcast() {
+            return this == POLL || this == REPORT;
         }
     }
 
@@ -72,40 +67,40 @@ public final class ConsolePeers implements InternalGroupListener, AutoCloseable 
         byte[] handle(int nodeId, Kind kind, byte[] body);
     }
 
-    private record Response(Kind kind, ByteBuffer body) {}
+    private record Message(Kind kind, ByteBuffer body) {
+        static Optional<Message> read(ByteBuffer bytes) {
+            return Stream.of(Kind.values())
+                    .filter(kind -> bytes.hasRemaining() && bytes.get(bytes.position()) == kind.code)
+                    .findFirst()
+                    .map(kind -> new Message(kind, bytes.slice().position(1)));
+        }
+
+        ByteBuffer encode() {
+            return new Encoder().putByte(kind.code).putRaw(array(body)).toBuffer();
+        }
+    }
 
     private final Handler handler;
     private final Executor handlerThreads;
-    private final AtomicLong numbers;
-    private final PendingRequests<Integer, Response> calls = new PendingRequests<>(Runnable::run);
-    private final RejoiningSession session;
+    private final PeerGroup group;
+    private final EncryptedCalls calls;
     private final CompletableFuture<Integer> self = new CompletableFuture<>();
 
-    /**
-     * @param firstNumber where the numbering of requests starts. It must exceed the numbers that this node used before
-     *     its console restarted, because responses to those requests may still arrive
-     */
-    public ConsolePeers(Handler handler, Executor handlerThreads, long firstNumber) {
-        this(
-                handler,
-                handlerThreads,
-                firstNumber,
-                (task, delayNanos) -> CompletableFuture.delayedExecutor(
-                                delayNanos, TimeUnit.NANOSECONDS, ThreadPools.shared())
-                        .execute(task));
+    public ConsolePeers(Handler handler, Executor handlerThreads) {
+        this(handler, handlerThreads, PeerGroup::runLater);
     }
 
-    ConsolePeers(Handler handler, Executor handlerThreads, long firstNumber, RejoiningSession.Scheduler rejoins) {
-        session = new RejoiningSession(this, rejoins, LOG);
+    ConsolePeers(Handler handler, Executor handlerThreads, RejoiningSession.Scheduler rejoins) {
         this.handler = handler;
         this.handlerThreads = handlerThreads;
-        numbers = new AtomicLong(firstNumber);
+        group = new PeerGroup(null, new Events(), rejoins, LOG);
+        calls = new EncryptedCalls(group);
     }
 
     /** Joins the group, and joins it again whenever the session ends. */
     public void join(Cpg cpg) {
-        session.join(listener -> {
-            CpgSession joined = cpg.join(GROUP, listener);
+        group.join(listener -> {
+            CpgSession joined = cpg.join(InternalGroup.CONSOLE.groupName(), listener);
             self.complete(joined.self().nodeId());
             return joined;
         });
@@ -118,12 +113,23 @@ public final class ConsolePeers implements InternalGroupListener, AutoCloseable 
 
     /** Returns the ids of the nodes that run a console. */
     public Set<Integer> nodes() {
-        return calls.peers();
+        return group.peers().stream().map(GroupMember::nodeId).collect(Collectors.toSet());
     }
 
-    /** Sends a message to all consoles. The future completes when the ring has accepted it. */
-    public Future<Void> broadcast(Kind kind, byte[] body) {
-        return send(kind, ALL, 0, body);
+    /** Returns whether the ring has yet to accept a message of this console. */
+    public boolean isSending() {
+        return group.isSending();
+    }
+
+    /** Sends an unencrypted message to all other consoles. */
+    public void broadcast(Kind kind, byte[] body) {
+        if (!kind.isBroadcast()) {
+            throw new IllegalArgumentException(kind + " must be sent as a call, which is encrypted.");
+        }
+        int ownId = self();
+        group.sendOneWay(
+                group.peers().stream().filter(peer -> peer.nodeId() != ownId).toList(),
+                new Message(kind, ByteBuffer.wrap(body)).encode());
     }
 
     /**
@@ -136,101 +142,70 @@ public final class ConsolePeers implements InternalGroupListener, AutoCloseable 
         if (nodeId == self()) {
             return handler.handle(nodeId, kind, body);
         }
-        if (!nodes().contains(nodeId)) {
-            throw new ConsoleException("The node's console has stopped.");
-        }
-        long number = numbers.incrementAndGet();
-        Response response;
-        try (PendingRequests<Integer, Response>.Request call = calls.open(number)) {
-            calls.expect(number, Set.of(nodeId));
-            response = Futures.await(
-                            send(kind, nodeId, number, body).thenCompose(sent -> call.result()),
-                            Duration.ofSeconds(TIMEOUT_SECONDS),
-                            cause -> ConsoleException.resultUnknown(ConsoleException.messageOf(cause)),
-                            () -> ConsoleException.resultUnknown(
-                                    "The node did not respond within " + TIMEOUT_SECONDS + " s."),
-                            interrupt -> ConsoleException.resultUnknown("The console is stopping."))
-                    .get(nodeId);
-        }
-        if (response == null) {
-            throw ConsoleException.resultUnknown("The node left before it responded.");
-        }
-        if (response.kind() == Kind.ERROR) {
-            throw new ConsoleException(UTF_8.decode(response.body()).toString());
-        }
-        return response.body().array();
-    }
-
-    private CompletableFuture<Void> send(Kind kind, int nodeId, long number, byte[] body) {
-        return session.multicast(ByteBuffer.allocate(HEADER_BYTES + body.length)
-                .put(kind.code)
-                .putInt(nodeId)
-                .putLong(number)
-                .put(body)
-                .flip());
-    }
-
-    @Override
-    public void delivered(GroupMember sender, ByteBuffer message) {
-        int from = sender.nodeId();
-        if (message.remaining() < HEADER_BYTES || from == self()) {
-            return;
-        }
-        ByteBuffer bytes = message.slice();
-        byte code = bytes.get();
-        int target = bytes.getInt();
-        long number = bytes.getLong();
-        for (Kind kind : Kind.values()) {
-            if (kind.code == code && (target == ALL || target == self())) {
-                byte[] body = new byte[bytes.remaining()];
-                bytes.get(body);
-                received(from, kind, number, body);
-            }
-        }
-    }
-
-    private void received(int from, Kind kind, long number, byte[] body) {
+        GroupMember receiver = group.peers().stream()
+                .filter(peer -> peer.nodeId() == nodeId)
+                .findFirst()
+                .orElseThrow(() -> new ConsoleException("The node's console has stopped."));
+        PeerReply reply;
         try {
-            switch (kind) {
-                case POLL, REPORT -> handler.broadcastReceived(from, kind, body);
-                case RESPONSE, ERROR -> calls.responded(number, from, new Response(kind, ByteBuffer.wrap(body)));
-                case DETAILS, PREVIEW, PERFORM, PROGRESS, DIAGNOSTICS ->
-                    handlerThreads.execute(() -> respond(from, kind, number, body));
-            }
-        } catch (RejectedExecutionException e) {
-            sendError(from, number, "The node's console is busy; try again.");
-        } catch (ConsoleException e) {
-            LOG.debug("Dropped a message from node {}: {}", from, e.getMessage());
+            reply = calls.call(receiver, new Message(kind, ByteBuffer.wrap(body)).encode(), TIMEOUT);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw ConsoleException.resultUnknown("The console is stopping.");
         }
-    }
-
-    private void respond(int from, Kind kind, long number, byte[] body) {
-        try {
-            Futures.logFailureAtDebug(
-                    send(Kind.RESPONSE, from, number, handler.handle(from, kind, body)), LOG, "Sending a response");
-        } catch (RuntimeException e) {
-            sendError(from, number, ConsoleException.messageOf(e));
+        if (reply.isDone()) {
+            return array(reply.content());
         }
+        throw switch (reply.outcome()) {
+            case REPLIED -> new ConsoleException(reply.problem());
+            case LEFT -> ConsoleException.resultUnknown("The node left before it responded.");
+            case TIMED_OUT ->
+                ConsoleException.resultUnknown("The node did not respond within " + TIMEOUT.toSeconds() + " s.");
+        };
     }
 
-    private void sendError(int from, long number, String message) {
-        Futures.logFailureAtDebug(send(Kind.ERROR, from, number, message.getBytes(UTF_8)), LOG, "Sending an error");
-    }
-
-    @Override
-    public void membershipChanged(GroupChange change) {
-        calls.setPeers(change.members().stream().map(GroupMember::nodeId).toList());
-    }
-
-    @Override
-    public void sessionEnded(String reason) {
-        LOG.warn("The console has lost contact with the other nodes and is reconnecting. Cause: {}", reason);
-        calls.setPeers(Set.of());
+    private static byte[] array(ByteBuffer bytes) {
+        return new Decoder(bytes).getRaw(bytes.remaining());
     }
 
     @Override
     public void close() {
-        session.close();
-        calls.setPeers(Set.of());
+        group.close();
+    }
+
+    private final class Events implements PeerGroup.Handler {
+        @Override
+        public void requested(GroupMember sender, ByteBuffer request, Consumer<PeerReply> reply) {
+            int from = sender.nodeId();
+            try {
+                if (EncryptedCalls.isCall(request)) {
+                    handlerThreads.execute(
+                            () -> reply.accept(calls.respond(request, decrypted -> respond(from, decrypted))));
+                } else {
+                    Message.read(request)
+                            .filter(message -> message.kind.isBroadcast())
+                            .ifPresent(message -> handler.broadcastReceived(from, message.kind, array(message.body)));
+                }
+            } catch (RejectedExecutionException e) {
+                reply.accept(PeerReply.failed("The node's console is busy; try again."));
+            } catch (ConsoleException e) {
+                LOG.debug("Dropped a message from node {}: {}", from, e.getMessage());
+            }
+        }
+
+        private PeerReply respond(int from, ByteBuffer request) {
+            try {
+                Message message = Message.read(request)
+                        .orElseThrow(() -> new ConsoleException("The node's console does not know this request."));
+                return PeerReply.of(ByteBuffer.wrap(handler.handle(from, message.kind, array(message.body))));
+            } catch (RuntimeException e) {
+                return PeerReply.failed(ConsoleException.messageOf(e));
+            }
+        }
+
+        @Override
+        public void sessionEnded(String reason) {
+            LOG.warn("The console has lost contact with the other nodes and is reconnecting. Cause: {}", reason);
+        }
     }
 }

@@ -2,22 +2,51 @@ package carousel.console.internal.support;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import carousel.api.internal.maglev.Backend;
+import carousel.api.internal.maglev.BalancerStatus;
 import com.google.gson.Gson;
 import com.google.gson.GsonBuilder;
 import com.google.gson.JsonElement;
+import com.google.gson.TypeAdapter;
+import com.google.gson.stream.JsonReader;
+import com.google.gson.stream.JsonWriter;
+import java.io.IOException;
+import java.util.Locale;
 import java.util.Objects;
 import java.util.function.Supplier;
 
 /** Converts records to and from the JSON that is exchanged with browsers and other nodes. */
 public final class JsonBytes {
-    private static final Gson GSON = new Gson();
-    private static final Gson WITH_NULLS = new GsonBuilder().serializeNulls().create();
-    private static final Gson OF_PEERS =
-            new GsonBuilder().registerTypeAdapterFactory(new MissingLists()).create();
+    private static final Gson GSON = builder().create();
+    private static final Gson WITH_NULLS = builder().serializeNulls().create();
+
     private static final int MAX_BYTES = 4 << 20;
     private static final int BAD_REQUEST = 400;
 
     private JsonBytes() {}
+
+    /** The page expects the states of the load balancer in lower case. */
+    private static GsonBuilder builder() {
+        return new GsonBuilder()
+                .registerTypeAdapter(Backend.State.class, lowerCase(Backend.State.class))
+                .registerTypeAdapter(BalancerStatus.AdminState.class, lowerCase(BalancerStatus.AdminState.class))
+                .registerTypeAdapter(BalancerStatus.OwnCheck.class, lowerCase(BalancerStatus.OwnCheck.class))
+                .registerTypeAdapter(BalancerStatus.Role.class, lowerCase(BalancerStatus.Role.class));
+    }
+
+    private static <E extends Enum<E>> TypeAdapter<E> lowerCase(Class<E> type) {
+        return new TypeAdapter<E>() {
+            @Override
+            public void write(JsonWriter output, E constant) throws IOException {
+                output.value(constant.name().toLowerCase(Locale.ROOT));
+            }
+
+            @Override
+            public E read(JsonReader input) throws IOException {
+                return Enum.valueOf(type, input.nextString().toUpperCase(Locale.ROOT));
+            }
+        }.nullSafe();
+    }
 
     /** Encodes a value on one line. */
     public static byte[] of(Object value) {
@@ -28,25 +57,22 @@ public final class JsonBytes {
      * Decodes a record. Missing members become null, so records received from outside must validate their components.
      */
     public static <T> T read(byte[] json, Class<T> type) {
-        return read(GSON, json, type);
-    }
 
-    private static <T> T read(Gson gson, byte[] json, Class<T> type) {
         if (json.length > MAX_BYTES) {
             throw new ConsoleException(BAD_REQUEST, "The data exceeds the limit of " + MAX_BYTES + " bytes.");
         }
-        return decode(type, () -> gson.fromJson(new String(json, UTF_8), type));
+        return decode(type, () -> GSON.fromJson(new String(json, UTF_8), type));
     }
 
     /** Decodes another node's data, and rejects it if any string or record in it is missing. */
     public static <T> T readComplete(byte[] json, Class<T> type) {
-        T value = read(OF_PEERS, json, type);
+        T value = read(json, type);
         return decode(type, () -> requireComplete(value));
     }
 
     /** Decodes a part of another node's data in the same way. */
     public static <T> T readComplete(JsonElement json, Class<T> type) {
-        return decode(type, () -> requireComplete(OF_PEERS.fromJson(json, type)));
+        return decode(type, () -> requireComplete(GSON.fromJson(json, type)));
     }
 
     private static <T> T decode(Class<T> type, Supplier<T> decoder) {

@@ -2,6 +2,7 @@ package carousel.console.internal.support;
 
 import carousel.api.config.ClusterConfiguration;
 import carousel.api.cpg.Cpg;
+import carousel.api.internal.NodeSnapshot;
 import carousel.api.node.Node;
 import carousel.api.node.NodeStatus;
 import java.io.IOException;
@@ -19,6 +20,15 @@ import org.osgi.framework.ServiceReference;
 public record NodeServices(BundleContext context, Node node, Cpg cpg) {
     public NodeStatus status() {
         return Blocking.result(node.status());
+    }
+
+    /** Blocks for a snapshot, for which all members and services are queried. */
+    public NodeSnapshot snapshot() {
+        return query(NodeSnapshot.Source.class, NodeSnapshot.Source::take);
+    }
+
+    public NodeSnapshot snapshotWithoutServices() {
+        return query(NodeSnapshot.Source.class, NodeSnapshot.Source::takeWithoutServices);
     }
 
     public ClusterConfiguration configuration() {

@@ -1,10 +1,8 @@
 package carousel.console.internal.view;
 
-import carousel.api.config.ClusterConfiguration;
-import carousel.api.diagnosis.Diagnosis;
-import carousel.api.internal.ClusterAssessment;
+import carousel.api.internal.NodeSnapshot;
 import carousel.api.internal.StopImpact;
-import carousel.api.node.NodeStatus;
+import carousel.api.internal.diagnosis.Diagnosis;
 import carousel.api.process.ThreadPools;
 import carousel.api.quorum.MembershipChange;
 import carousel.api.quorum.QuorumListener;
@@ -74,7 +72,6 @@ public final class ClusterPoller implements QuorumListener, AutoCloseable {
     private final HealthFeed health;
     private final Supplier<UnaryOperator<String>> masking;
     private final InstantSource clock;
-    private Future<Void> pendingPoll = CompletableFuture.completedFuture(null);
     private Future<?> nextTick = CompletableFuture.completedFuture(null);
     private volatile boolean isIdle;
     private volatile long ringChangedMillis;
@@ -101,9 +98,9 @@ public final class ClusterPoller implements QuorumListener, AutoCloseable {
         health = new HealthFeed(this::queryHealth, this::publishSoon, System::nanoTime);
     }
 
-    private CompletableFuture<ClusterAssessment> queryHealth() {
+    private CompletableFuture<NodeSnapshot> queryHealth() {
         try {
-            return services.use(ClusterAssessment.Source.class, ClusterAssessment.Source::assess);
+            return services.use(NodeSnapshot.Source.class, NodeSnapshot.Source::take);
         } catch (ConsoleException e) {
             return CompletableFuture.failedFuture(e);
         }
@@ -151,11 +148,11 @@ public final class ClusterPoller implements QuorumListener, AutoCloseable {
                 clock.millis(),
                 nodeId -> Blocking.result(Diagnosis.of(services.node())).hasStoppedCleanly(nodeId));
         if (feed.isWatched()
-                && pendingPoll.isDone()
+                && !peers.isSending()
                 && peers.nodes().size() > 1
                 && !isWithin(pollSentMillis, MIN_POLL_INTERVAL_MILLIS)) {
             pollSentMillis = clock.millis();
-            pendingPoll = peers.broadcast(ConsolePeers.Kind.POLL, new byte[0]);
+            peers.broadcast(ConsolePeers.Kind.POLL, new byte[0]);
         }
         if (isWithin(pollReceivedMillis, STALE_MILLIS) && sampler.revision() != reportedRevision) {
             report(); // send changes without waiting for a poll
@@ -193,23 +190,20 @@ public final class ClusterPoller implements QuorumListener, AutoCloseable {
 
     private void publish() {
         publishScheduled.set(false);
-        NodeStatus status = services.status();
-        ClusterConfiguration configuration = services.configuration();
-        Diagnosis diagnosis = Blocking.result(Diagnosis.of(services.node()));
+        NodeSnapshot ring = services.snapshotWithoutServices();
         received.values().removeIf(one -> !isWithin(one.epochMillis(), STALE_MILLIS));
         Map<Integer, ConsoleReport> reports = new HashMap<>();
         received.forEach((id, one) -> reports.put(id, one.report()));
-        reports.put(status.nodeId(), sampler.report(configuration, diagnosis.connectivity()));
+        reports.put(
+                ring.status().nodeId(),
+                sampler.report(ring.configuration(), ring.diagnosis().connectivity()));
         feed.publish(ClusterView.of(
                 clock.millis(),
-                status,
-                QuorumStatus.of(services, configuration.quorum()),
-                configuration.nodes(),
-                configuration.witnessIds(),
+                ring,
                 peers.nodes(),
                 reports,
-                health.summarise(diagnosis, masking.get()),
-                id -> masked(health.impactOf(id, diagnosis.members()))));
+                health.summarise(ring, masking.get()),
+                id -> masked(health.impactOf(id, ring.diagnosis().members()))));
     }
 
     private QuorumStatus.Outcome masked(StopImpact impact) {
@@ -238,7 +232,7 @@ public final class ClusterPoller implements QuorumListener, AutoCloseable {
         reportedMillis = clock.millis();
         reportedRevision = report.revision();
         // if this fails, the next poll triggers another report
-        Futures.ignore(peers.broadcast(ConsolePeers.Kind.REPORT, JsonBytes.of(report)));
+        peers.broadcast(ConsolePeers.Kind.REPORT, JsonBytes.of(report));
     }
 
     public void reportReceived(int nodeId, ConsoleReport report) {

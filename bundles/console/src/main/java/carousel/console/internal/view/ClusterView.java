@@ -1,9 +1,8 @@
 package carousel.console.internal.view;
 
-import carousel.api.config.AddressText;
-import carousel.api.config.NodeConfiguration;
+import carousel.api.internal.NodeSnapshot;
+import carousel.api.internal.config.AddressText;
 import carousel.api.node.NodeStatus;
-import carousel.api.totem.RingState;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -47,19 +46,20 @@ public record ClusterView(
 
     static ClusterView of(
             long epochMillis,
-            NodeStatus status,
-            QuorumStatus votes,
-            List<NodeConfiguration> nodelist,
-            Set<Integer> witnesses,
+            NodeSnapshot ring,
             Set<Integer> consoles,
             Map<Integer, ConsoleReport> reports,
             HealthSummary health,
             IntFunction<QuorumStatus.Outcome> ifGone) {
+        NodeStatus status = ring.status();
+        Set<Integer> witnesses = ring.configuration().witnessIds();
         List<ListedNode> nodes = new ArrayList<>();
         Map<Integer, List<String>> addresses = new HashMap<>();
-        nodelist.forEach(node -> addresses.put(
-                node.nodeId(),
-                node.addresses().values().stream().map(AddressText::of).toList()));
+        ring.configuration()
+                .nodes()
+                .forEach(node -> addresses.put(
+                        node.nodeId(),
+                        node.addresses().values().stream().map(AddressText::of).toList()));
         names(status).forEach((id, name) -> {
             List<String> own = addresses.getOrDefault(id, List.of());
             nodes.add(
@@ -75,14 +75,14 @@ public record ClusterView(
                                     witnesses.contains(id))
                             : new ListedNode(id, name, own, false, null, false, null, witnesses.contains(id)));
         });
-        boolean settled = status.synchronised() && status.ring().state() == RingState.OPERATIONAL;
+
         return new ClusterView(
                 epochMillis,
                 status.clusterName(),
                 status.nodeId(),
                 status.ring().ring().toString(),
-                settled,
-                votes,
+                ring.isSettled(),
+                QuorumStatus.of(ring),
                 nodes,
                 health);
     }

@@ -1,13 +1,9 @@
 package carousel.console.internal.view;
 
-import carousel.api.diagnosis.Diagnosis;
-import carousel.api.diagnosis.HealthReport;
-import carousel.api.diagnosis.Problem;
-import carousel.api.internal.ClusterAssessment;
+import carousel.api.internal.NodeSnapshot;
 import carousel.api.internal.StopImpact;
 import carousel.common.log.Futures;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
@@ -16,7 +12,7 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps a recent health report while a page is open. A report can take seconds, so a view never waits for one. Use it
+ * Keeps a recent snapshot of the services while a page is open. It can take seconds, so a view never waits for one. Use it
  * on one thread.
  */
 final class HealthFeed {
@@ -25,32 +21,25 @@ final class HealthFeed {
 
     private static final long MAX_AGE_NANOS = TimeUnit.SECONDS.toNanos(15);
 
-    private static final Problem UNKNOWN = new Problem(
-            Problem.Severity.WARNING,
-            "node_unresponsive",
-            "",
-            "The state of the services is unknown, because this node does not report it.",
-            "If this lasts, read the node's log.");
-
-    private final Supplier<CompletableFuture<ClusterAssessment>> reports;
+    private final Supplier<CompletableFuture<NodeSnapshot>> reports;
     private final Runnable arrived;
     private final LongSupplier nanoTime;
-    private @Nullable CompletableFuture<ClusterAssessment> pending;
+    private @Nullable CompletableFuture<NodeSnapshot> pending;
     private long askedNanos;
-    private @Nullable ClusterAssessment latest;
+    private @Nullable NodeSnapshot latest;
     private long latestAskedNanos;
     private boolean hasFailed;
 
     /** @param arrived is called on any thread when a query has completed */
-    HealthFeed(Supplier<CompletableFuture<ClusterAssessment>> reports, Runnable arrived, LongSupplier nanoTime) {
+    HealthFeed(Supplier<CompletableFuture<NodeSnapshot>> reports, Runnable arrived, LongSupplier nanoTime) {
         this.reports = reports;
         this.arrived = arrived;
         this.nanoTime = nanoTime;
         askedNanos = nanoTime.getAsLong() - MIN_INTERVAL_NANOS;
     }
 
-    /** Combines a new diagnosis with the latest report, and starts the next query if it is due. */
-    HealthSummary summarise(Diagnosis diagnosis, UnaryOperator<String> masking) {
+    /** Combines a new snapshot of the ring with the latest one of the services, and starts the next query if it is due. */
+    HealthSummary summarise(NodeSnapshot ring, UnaryOperator<String> masking) {
         long nowNanos = nanoTime.getAsLong();
         if (pending != null && pending.isDone()) {
             hasFailed = pending.isCompletedExceptionally();
@@ -64,17 +53,16 @@ final class HealthFeed {
             Futures.ignore(pending.whenComplete((report, failure) -> arrived.run()));
         }
         if (latest != null && nowNanos - latestAskedNanos < MAX_AGE_NANOS) {
-            return HealthSummary.of(latest.report().withDiagnosis(diagnosis), latest.successors(), true, masking);
+            return HealthSummary.of(ring.with(latest.services()), false, masking);
         }
-        return HealthSummary.of(
-                HealthReport.of(diagnosis, hasFailed ? List.of(UNKNOWN) : List.of()), Map.of(), false, masking);
+        return HealthSummary.of(ring, !hasFailed, masking);
     }
 
     /** Returns the impact of a member's stop, if the latest report is recent and has the same members. */
     StopImpact impactOf(int nodeId, List<Integer> members) {
         return latest != null
                         && nanoTime.getAsLong() - latestAskedNanos < MAX_AGE_NANOS
-                        && latest.report().diagnosis().members().equals(members)
+                        && latest.diagnosis().members().equals(members)
                 ? latest.impactOf(nodeId)
                 : StopImpact.unknown("The services have not reported yet.");
     }

@@ -1,18 +1,17 @@
 package carousel.console.internal.view;
 
-import carousel.api.diagnosis.Diagnosis;
-import carousel.api.diagnosis.HealthReport;
-import carousel.api.diagnosis.Problem;
+import carousel.api.internal.NodeSnapshot;
 import carousel.api.internal.ServiceId;
+import carousel.api.internal.diagnosis.Diagnosis;
+import carousel.api.internal.diagnosis.Problem;
+import carousel.api.internal.maglev.BalancerStatus;
+import carousel.api.internal.maintenance.MaintenanceState;
 import carousel.api.knet.Route;
-import carousel.api.maglev.BalancerStatus;
-import carousel.api.maintenance.MaintenanceState;
 import carousel.api.sam.ApplicationStatus;
 import carousel.api.sam.SingletonStatus;
 import carousel.api.totem.QuarantinedNode;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.function.UnaryOperator;
 
 /**
@@ -48,17 +47,17 @@ record HealthSummary(
     /** The nodes that could take a singleton over. A witness knows them too, although it has no singletons. */
     record Successors(String singleton, List<Integer> nodeIds) {}
 
-    /** @param masking removes the secrets from a message, which can quote an application's output */
-    static HealthSummary of(
-            HealthReport report,
-            Map<ServiceId, List<Integer>> successors,
-            boolean isChecked,
-            UnaryOperator<String> masking) {
-        Diagnosis diagnosis = report.diagnosis();
-        List<Problem> faults =
-                report.problems().stream().filter(Problem::isFault).toList();
+    /**
+     * @param isPending whether the services are unknown only because their query is running, which is no fault
+     * @param masking removes the secrets from a message, which can quote an application's output
+     */
+    static HealthSummary of(NodeSnapshot snapshot, boolean isPending, UnaryOperator<String> masking) {
+        Diagnosis diagnosis = snapshot.diagnosis();
+        NodeSnapshot.Services services = snapshot.services();
+        List<Problem> faults = (isPending ? diagnosis.problems(List.of()) : snapshot.problems())
+                .stream().filter(Problem::isFault).toList();
         List<Singleton> singletons = new ArrayList<>();
-        for (ApplicationStatus application : report.applications()) {
+        for (ApplicationStatus application : services.applications()) {
             SingletonStatus singleton = application.singleton();
             if (singleton != null) {
                 singletons.add(new Singleton(
@@ -72,11 +71,11 @@ record HealthSummary(
                 faults.size(),
                 // The diagnosis has only notes about the past, which the timeline shows.
                 first(
-                        report.serviceProblems().stream()
+                        services.problems().stream()
                                 .filter(problem -> !problem.isFault())
                                 .toList(),
                         masking),
-                isChecked,
+                services.areKnown(),
                 diagnosis.currentReports().stream()
                         .flatMap(node -> node.peers().stream()
                                 .filter(peer -> peer.route() == Route.RELAYED)
@@ -86,15 +85,15 @@ record HealthSummary(
                         .map(QuarantinedNode::nodeId)
                         .toList(),
                 singletons,
-                successors.entrySet().stream()
+                services.successors().entrySet().stream()
                         .filter(service -> service.getKey().kind() == ServiceId.Kind.SINGLETON)
                         .map(service -> new Successors(service.getKey().name(), service.getValue()))
                         .toList(),
-                report.balancer().floating(),
-                report.maintenance(),
+                services.balancer().floating(),
+                services.maintenance(),
                 !singletons.isEmpty()
-                        || !report.balancer().floating().isEmpty()
-                        || !report.balancer().backends().isEmpty());
+                        || !services.balancer().floating().isEmpty()
+                        || !services.balancer().backends().isEmpty());
     }
 
     private static List<Fault> first(List<Problem> problems, UnaryOperator<String> masking) {

@@ -3,23 +3,15 @@ package carousel.console.internal.view;
 import static carousel.common.quorum.RemainingQuorum.tally;
 
 import carousel.api.config.QuorumConfiguration;
+import carousel.api.internal.NodeSnapshot;
 import carousel.api.internal.StopImpact;
-import carousel.api.node.NodeNames;
-import carousel.api.quorum.NodeVotes;
-import carousel.api.quorum.Quorum;
-import carousel.api.quorum.Votequorum;
+import carousel.api.quorum.QuorumState;
 import carousel.api.quorum.VotequorumInfo;
 import carousel.common.quorum.QuorumPrediction;
 import carousel.common.quorum.RemainingQuorum;
-import carousel.console.internal.support.Blocking;
-import carousel.console.internal.support.ConsoleException;
-import carousel.console.internal.support.NodeServices;
 import com.google.gson.annotations.SerializedName;
-import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
-import java.util.concurrent.Future;
 
 /**
  * A node's view of quorum, with predictions of how changes would affect it.
@@ -57,29 +49,19 @@ public record QuorumStatus(
         }
     }
 
-    public static QuorumStatus of(NodeServices services, QuorumConfiguration rules) {
+    public static QuorumStatus of(NodeSnapshot node) {
+        QuorumConfiguration rules = node.configuration().quorum();
+        VotequorumInfo info = node.votes();
         if (rules.provider() == QuorumConfiguration.Provider.NONE) {
             return withoutVotes(Basis.NO_PROVIDER, true);
         }
-        try {
-            return rules.provider() == QuorumConfiguration.Provider.YKD
-                    ? withoutVotes(
-                            Basis.UNCOUNTED,
-                            services.use(Quorum.class, Quorum::state).quorate())
-                    : services.use(Votequorum.class, votequorum -> counted(votequorum, rules));
-        } catch (ConsoleException stopped) {
-            return withoutVotes(Basis.UNCOUNTED, false);
+        if (info == null || node.nodeVotes().isEmpty()) {
+            QuorumState state = node.quorum();
+            return withoutVotes(
+                    Basis.UNCOUNTED,
+                    rules.provider() == QuorumConfiguration.Provider.YKD && state != null && state.quorate());
         }
-    }
-
-    static QuorumStatus withoutVotes(Basis basis, boolean quorate) {
-        return new QuorumStatus(basis, quorate, Map.of(), 0, 0, 0, false, 0, false);
-    }
-
-    private static QuorumStatus counted(Votequorum votequorum, QuorumConfiguration rules) {
-        Future<List<NodeVotes>> nodes = votequorum.nodes();
-        VotequorumInfo info = Blocking.result(votequorum.info(0));
-        QuorumPrediction votes = QuorumPrediction.of(info, Blocking.result(nodes), rules);
+        QuorumPrediction votes = QuorumPrediction.of(info, node.nodeVotes(), rules);
         return new QuorumStatus(
                 Basis.VOTES,
                 info.flags().contains(VotequorumInfo.Flag.QUORATE),
@@ -92,25 +74,15 @@ public record QuorumStatus(
                 rules.allowDownscale());
     }
 
-    long present() {
-        return prediction().present();
-    }
-
-    private QuorumPrediction prediction() {
-        return new QuorumPrediction(members, device, expected, needed, twoNode, tieBreaker);
+    private static QuorumStatus withoutVotes(Basis basis, boolean quorate) {
+        return new QuorumStatus(basis, quorate, Map.of(), 0, 0, 0, false, 0, false);
     }
 
     public Outcome unchanged() {
+        QuorumPrediction votes = new QuorumPrediction(members, device, expected, needed, twoNode, tieBreaker);
         return new Outcome(
-                false, "Quorum is not affected" + (basis == Basis.VOTES ? ": " + tally(present(), needed) : "") + ".");
-    }
-
-    /** Predicts the quorum of the remaining members if a member leaves. */
-    public Outcome without(int nodeId, NodeNames names) {
-        if (basis != Basis.VOTES) {
-            return withoutCount();
-        }
-        return outcome(RemainingQuorum.without(Set.of(nodeId), prediction(), quorate, downscale, names));
+                false,
+                "Quorum is not affected" + (basis == Basis.VOTES ? ": " + tally(votes.present(), needed) : "") + ".");
     }
 
     /**
@@ -126,7 +98,9 @@ public record QuorumStatus(
     /** Predicts the quorum of the current members under another configuration. */
     public Outcome under(QuorumConfiguration next) {
         if (basis != Basis.VOTES) {
-            return withoutCount();
+            RemainingQuorum unknown =
+                    basis == Basis.NO_PROVIDER ? RemainingQuorum.NO_PROVIDER : RemainingQuorum.UNCOUNTED;
+            return new Outcome(!unknown.holds(), unknown.message());
         }
         QuorumPrediction after = QuorumPrediction.of(
                 new QuorumPrediction.Rules(next.nodeVotes(), null, 0, next.twoNode(), next.autoTieBreaker()),
@@ -143,13 +117,5 @@ public record QuorumStatus(
                 !after.isQuorate(),
                 "With the new file, quorum would " + (after.isQuorate() ? "hold: " : "be lost: ")
                         + tally(after.present(), after.needed()) + ".");
-    }
-
-    private Outcome withoutCount() {
-        return outcome(basis == Basis.NO_PROVIDER ? RemainingQuorum.NO_PROVIDER : RemainingQuorum.UNCOUNTED);
-    }
-
-    private static Outcome outcome(RemainingQuorum quorum) {
-        return new Outcome(!quorum.holds(), quorum.message());
     }
 }

@@ -14,7 +14,6 @@ import java.time.InstantSource;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
-import java.util.Objects;
 import java.util.Set;
 import org.osgi.framework.BundleEvent;
 import org.osgi.framework.BundleListener;
@@ -36,10 +35,7 @@ public final class Timeline implements QuorumListener, BundleListener {
         ACT
     }
 
-    /**
-     * Refines the kind {@code ACT}. Consoles up to release 0.4.0 reject all events of a node if one has an unknown kind,
-     * but ignore an unknown field.
-     */
+    /** Refines the kind {@code ACT}. */
     public enum Category {
         NONE,
         OWNER,
@@ -54,9 +50,6 @@ public final class Timeline implements QuorumListener, BundleListener {
      */
     public record Event(
             long epochMillis, Kind kind, boolean trouble, String text, int departedNode, Category category) {
-        public Event {
-            category = Objects.requireNonNullElse(category, Category.NONE); // missing, or of a later release
-        }
 
         public Event(long epochMillis, Kind kind, boolean trouble, String text, int departedNode) {
             this(epochMillis, kind, trouble, text, departedNode, Category.NONE);

@@ -1,7 +1,7 @@
 package carousel.console.internal.web;
 
-import carousel.api.config.AddressText;
 import carousel.api.internal.CertificateValidity;
+import carousel.api.internal.config.AddressText;
 import carousel.api.os.FileErrors;
 import carousel.console.internal.support.ConsoleException;
 import java.io.IOException;

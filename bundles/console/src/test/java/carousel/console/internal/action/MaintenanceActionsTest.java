@@ -5,10 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import carousel.api.internal.NodeNames;
 import carousel.api.internal.ServiceId;
 import carousel.api.internal.StopImpact;
-import carousel.api.maintenance.MaintenanceRequest;
-import carousel.api.node.NodeNames;
+import carousel.api.internal.maintenance.MaintenanceRequest;
 import carousel.console.internal.action.PendingActions.Progress;
 import carousel.console.internal.action.PendingActions.State;
 import carousel.console.internal.support.ConsoleException;

@@ -3,7 +3,7 @@ package carousel.console.internal.query;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import carousel.api.cmap.CmapValue;
-import carousel.api.log.RecentLog;
+import carousel.api.internal.log.RecentLog;
 import carousel.console.internal.incident.SecretFilter;
 import java.util.List;
 import java.util.Map;

@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import carousel.api.maglev.BalancerStatus;
 import carousel.console.internal.support.ConsoleException;
 import carousel.console.internal.support.JsonBytes;
 import carousel.console.internal.view.ConsoleReport;
@@ -30,6 +29,15 @@ class TopicTest {
     }
 
     @Test
+    void statesOfTheBalancerAreInLowerCase() {
+        byte[] status = json("{'data':{'problems':[],'services':[],'backends':[{'pool':'p','name':'b','address':'',"
+                + "'state':'down','configuredState':'disabled','weight':1,'share':0.0,'check':'dead','checkDetail':'',"
+                + "'activeFlows':0,'bytes':0}],'floating':[{'name':'f','addresses':[],'ownerNodeId':0,"
+                + "'role':'no_quorum','blockedAddresses':[]}]}}");
+        assertEquals(new String(status, UTF_8), new String(Topic.BALANCER.validate(status), UTF_8));
+    }
+
+    @Test
     void rejectsMalformedResponses() {
         for (Topic topic : Topic.values()) {
             for (String data :
@@ -47,12 +55,6 @@ class TopicTest {
     void rejectsAResponseWithoutData() {
         assertTrue(
                 rejection(Topic.LOG, "{'bundles':[],'events':[],'traffic':[]}").contains("no data"));
-    }
-
-    @Test
-    void acceptsAnEarlierReleaseThatLacksAList() {
-        BalancerStatus status = JsonBytes.readComplete(json("{'services':[],'backends':[]}"), BalancerStatus.class);
-        assertEquals(List.of(), status.floating());
     }
 
     @Test

@@ -1,17 +1,29 @@
 package carousel.console.internal.support;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import carousel.api.internal.cpg.InternalGroup;
+import carousel.common.group.PeerGroup;
+import carousel.common.group.PeerReply;
 import carousel.itest.doubles.SimulatedGroup;
+import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Queue;
 import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.FutureTask;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.slf4j.helpers.NOPLogger;
 
 class ConsolePeersTest {
     private static final int SEEDS = 50;
@@ -24,6 +36,9 @@ class ConsolePeersTest {
 
         @Override
         public byte[] handle(int nodeId, ConsolePeers.Kind kind, byte[] body) {
+            if (kind == ConsolePeers.Kind.PREVIEW) {
+                throw new ConsoleException("Rejected " + new String(body, UTF_8));
+            }
             return (nodeId + " called " + self).getBytes(UTF_8);
         }
     }
@@ -33,7 +48,7 @@ class ConsolePeersTest {
         List<ConsolePeers> consoles = new ArrayList<>();
         for (int id = 1; id <= 3; id++) {
             ConsolePeers console =
-                    new ConsolePeers(new Responder(id), group.executor(), 0, (task, delayNanos) -> rejoins.add(task));
+                    new ConsolePeers(new Responder(id), group.executor(), (task, delayNanos) -> rejoins.add(task));
             console.join(group.cpg(id));
             consoles.add(console);
         }
@@ -44,9 +59,13 @@ class ConsolePeersTest {
     /** Returns the response or the error message of a call. The fault happens after the request has been queued. */
     private static String call(SimulatedGroup group, ConsolePeers console, int nodeId, Runnable fault)
             throws Exception {
+        return call(group, () -> console.call(nodeId, ConsolePeers.Kind.DETAILS, new byte[0]), fault);
+    }
+
+    private static String call(SimulatedGroup group, Supplier<byte[]> request, Runnable fault) throws Exception {
         FutureTask<String> call = new FutureTask<>(() -> {
             try {
-                return new String(console.call(nodeId, ConsolePeers.Kind.DETAILS, new byte[0]), UTF_8);
+                return new String(request.get(), UTF_8);
             } catch (ConsoleException e) {
                 return e.httpStatus() + " " + ConsoleException.messageOf(e);
             }
@@ -80,6 +99,44 @@ class ConsolePeersTest {
             assertEquals(Set.of(1, 2, 3), console.nodes());
             assertEquals("1 called 2", call(group, console, 2, () -> {}));
         }
+    }
+
+    @Test
+    void neitherRequestsNorResponsesNorErrorsAreVisibleOnTheWire() throws Exception {
+        SimulatedGroup group = new SimulatedGroup(0, 3);
+        ConsolePeers console = start(group);
+        List<String> wire = new CopyOnWriteArrayList<>();
+        group.onSend((_, message) -> wire.add(ISO_8859_1.decode(message).toString()));
+        byte[] secret = "the secret".getBytes(UTF_8);
+
+        assertEquals("1 called 2", call(group, () -> console.call(2, ConsolePeers.Kind.DIAGNOSTICS, secret), () -> {}));
+        assertEquals(
+                "409 Rejected the secret",
+                call(group, () -> console.call(2, ConsolePeers.Kind.PREVIEW, secret), () -> {}));
+        assertThrows(IllegalArgumentException.class, () -> console.broadcast(ConsolePeers.Kind.PERFORM, secret));
+        console.broadcast(ConsolePeers.Kind.REPORT, "a report".getBytes(UTF_8));
+
+        assertEquals(
+                List.of("a report"),
+                Stream.of("a report", "secret", "called", "Rejected")
+                        .filter(wire.toString()::contains)
+                        .toList());
+    }
+
+    @Test
+    void ignoresAnUnencryptedCall() {
+        SimulatedGroup group = new SimulatedGroup(0, 4);
+        start(group);
+        PeerGroup caller = new PeerGroup(null, (_, _, _) -> {}, (_, _) -> {}, NOPLogger.NOP_LOGGER);
+        caller.join(listener -> group.cpg(4).join(InternalGroup.CONSOLE.groupName(), listener));
+        group.settle();
+        PeerGroup.Call call = caller.call(caller.peers(), ByteBuffer.wrap(new byte[] {'E'}));
+        group.settle();
+        assertEquals(
+                Collections.nCopies(4, PeerReply.Outcome.TIMED_OUT),
+                call.results(Duration.ZERO).values().stream()
+                        .map(PeerReply::outcome)
+                        .toList());
     }
 
     @Test

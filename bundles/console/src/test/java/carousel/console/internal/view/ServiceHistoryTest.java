@@ -1,14 +1,12 @@
 package carousel.console.internal.view;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import carousel.api.cmap.CmapValue;
-import carousel.api.diagnosis.Problem;
-import carousel.api.diagnosis.ProblemChange;
-import carousel.api.diagnosis.ProblemChange.State;
-import carousel.api.node.NodeNames;
-import carousel.console.internal.support.JsonBytes;
+import carousel.api.internal.NodeNames;
+import carousel.api.internal.diagnosis.Problem;
+import carousel.api.internal.diagnosis.ProblemChange;
+import carousel.api.internal.diagnosis.ProblemChange.State;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -66,13 +64,5 @@ class ServiceHistoryTest {
         history.problemChanged(new ProblemChange(State.CLEARED, DOWN));
         assertEquals(List.of("Quorum lost", "Critical: It is down."), texts().subList(0, 2));
         assertEquals(List.of("Cleared: It is down."), texts().subList(Timeline.MAX_EVENTS - 1, texts().size()));
-    }
-
-    @Test
-    void acceptsTheEventsOfEarlierReleases() {
-        String json = "{\"epochMillis\":1,\"kind\":\"LINK\",\"trouble\":true,\"text\":\"down\",\"departedNode\":0}";
-        assertEquals(
-                new Timeline.Event(1, Timeline.Kind.LINK, true, "down"),
-                JsonBytes.readComplete(json.getBytes(UTF_8), Timeline.Event.class));
     }
 }

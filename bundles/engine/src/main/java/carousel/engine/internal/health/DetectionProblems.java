@@ -1,10 +1,10 @@
 package carousel.engine.internal.health;
 
 import carousel.api.config.ClusterConfiguration;
-import carousel.api.config.FailureDetection;
-import carousel.api.diagnosis.Problem;
-import carousel.api.internal.ClusterAssessment;
+import carousel.api.internal.NodeSnapshot;
 import carousel.api.internal.StopImpact;
+import carousel.api.internal.config.FailureDetection;
+import carousel.api.internal.diagnosis.Problem;
 
 /** Allows for the cluster software that uses the ring: dlm_controld and Pacemaker. */
 final class DetectionProblems {
@@ -16,18 +16,14 @@ final class DetectionProblems {
 
     private DetectionProblems() {}
 
-    /** Returns an assessment whose predictions of a stop say that they omit Pacemaker's resources. */
-    static ClusterAssessment underPacemaker(ClusterAssessment assessment) {
-        String scope = assessment.successors().isEmpty() ? "the votes" : "the votes and Carousel's own services";
+    /** Returns a prediction whose answers about a stop say that they omit Pacemaker's resources. */
+    static NodeSnapshot.Prediction underPacemaker(NodeSnapshot.Prediction prediction, boolean hasServices) {
+        String scope = hasServices ? "the votes and Carousel's own services" : "the votes";
         String note = "Pacemaker runs on this ring. This answer covers only " + scope + ", not Pacemaker's resources.";
-        return new ClusterAssessment(
-                assessment.report(),
-                (operation, nodeIds) -> {
-                    StopImpact impact = assessment.prediction().of(operation, nodeIds);
-                    return operation == ClusterAssessment.Operation.STOP ? impact.plus(note) : impact;
-                },
-                assessment.successors(),
-                assessment.spareServers());
+        return (operation, nodeIds) -> {
+            StopImpact impact = prediction.of(operation, nodeIds);
+            return operation == NodeSnapshot.Operation.STOP ? impact.plus(note) : impact;
+        };
     }
 
     static boolean mayRelay(ClusterConfiguration configuration) {

@@ -1,14 +1,11 @@
 package carousel.engine.internal.health;
 
-import carousel.api.diagnosis.Diagnosis;
-import carousel.api.diagnosis.HealthReport;
-import carousel.api.diagnosis.Problem;
-import carousel.api.internal.ClusterAssessment;
+import carousel.api.internal.NodeNames;
+import carousel.api.internal.NodeSnapshot;
 import carousel.api.internal.ServiceId;
-import carousel.api.node.NodeNames;
-import carousel.api.node.NodeStatus;
+import carousel.api.internal.diagnosis.Problem;
+import carousel.api.satellite.SatelliteOverview;
 import carousel.api.totem.FailoverTimes;
-import carousel.api.totem.RingState;
 import carousel.common.quorum.RemainingQuorum;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -18,13 +15,15 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What one query has collected from this node and its peers.
  *
+ * @param ring the snapshot without the services, taken after they have reported
  * @param exchangesReports whether the peers were asked
  */
-record Evidence(Diagnosis diagnosis, LocalHealth.Snapshot own, HealthGroup.Responses others, boolean exchangesReports) {
+record Evidence(NodeSnapshot ring, LocalHealth.Result own, HealthGroup.Responses others, boolean exchangesReports) {
     /** The kinds of problems with which the votes or the offers may be outdated, each with the reason to give. */
     private static final Map<String, String> UNCERTAIN = Map.of(
             "ring_halted",
@@ -44,40 +43,50 @@ record Evidence(Diagnosis diagnosis, LocalHealth.Snapshot own, HealthGroup.Respo
     /**
      * Lists the problems, and predicts the impact of planned work.
      *
-     * @param status the node's status, read after the votes
+     * @param needsParent whether the configuration lists satellites
      */
-    ClusterAssessment assess(
-            Function<Set<Integer>, RemainingQuorum> quorumWithout, boolean hasSatellites, NodeStatus status) {
-        NodeNames names = new NodeNames(diagnosis.nodeNames());
-        Redundancy redundancy = new Redundancy(names, diagnosis.members(), offersOfMembers(), quorumWithout);
+    NodeSnapshot assess(
+            Function<Set<Integer>, RemainingQuorum> quorumWithout,
+            boolean needsParent,
+            @Nullable SatelliteOverview satellites,
+            boolean hasPacemaker) {
+        NodeNames names = ring.names();
+        Redundancy redundancy = new Redundancy(names, ring.diagnosis().members(), offersOfMembers(), quorumWithout);
         List<Problem> problems = reportedProblems(names);
-        if (hasSatellites && redundancy.lacks(ServiceId.SATELLITES)) {
+        if (needsParent && redundancy.lacks(ServiceId.SATELLITES)) {
             problems.add(NO_PARENT);
         }
         redundancy.stopping().forEach(nodeId -> problems.add(shuttingDown(nodeId, names)));
         if (redundancy.stopping().isEmpty() && !explainsLostRedundancy(problems)) {
             problems.addAll(redundancy.problems());
         }
-        return new ClusterAssessment(
-                new HealthReport(diagnosis, own.applications(), own.balancer(), own.maintenance(), problems),
-                prediction(redundancy, reasonNotToPredict(problems, status)),
-                redundancy.successors(),
-                redundancy.spareServers(isTwoNode()));
+        Map<ServiceId, List<Integer>> successors = redundancy.successors();
+        NodeSnapshot.Prediction prediction = prediction(redundancy, reasonNotToPredict(problems));
+        return ring.with(new NodeSnapshot.Services(
+                own.applications(),
+                own.balancer(),
+                own.maintenance(),
+                satellites,
+                hasPacemaker,
+                problems,
+                hasPacemaker ? DetectionProblems.underPacemaker(prediction, !successors.isEmpty()) : prediction,
+                successors,
+                redundancy.spareServers(isTwoNode())));
     }
 
     private Map<Integer, NodeOffers> offersOfMembers() {
         Map<Integer, NodeOffers> offers = new HashMap<>();
         others.byNode().forEach((nodeId, report) -> offers.put(nodeId, report.offers()));
-        offers.put(diagnosis.localNodeId(), own.health().offers());
-        offers.keySet().retainAll(diagnosis.members());
+        offers.put(ring.diagnosis().localNodeId(), own.health().offers());
+        offers.keySet().retainAll(ring.diagnosis().members());
         return offers;
     }
 
     private List<Problem> reportedProblems(NodeNames names) {
-        List<Integer> asked = exchangesReports ? diagnosis.members() : List.of();
+        List<Integer> asked = exchangesReports ? ring.diagnosis().members() : List.of();
         List<Problem> problems =
-                new ArrayList<>(ProblemList.of(names, diagnosis.localNodeId(), own.health(), others, asked));
-        NetworkProblems.expiredReports(diagnosis).ifPresent(problems::add);
+                new ArrayList<>(ProblemList.of(names, ring.diagnosis().localNodeId(), own.health(), others, asked));
+        NetworkProblems.expiredReports(ring.diagnosis()).ifPresent(problems::add);
         return problems;
     }
 
@@ -93,7 +102,7 @@ record Evidence(Diagnosis diagnosis, LocalHealth.Snapshot own, HealthGroup.Respo
 
     /** Returns whether an absent node or another problem makes a warning about redundancy superfluous. */
     private boolean explainsLostRedundancy(List<Problem> problems) {
-        if (!diagnosis.members().containsAll(diagnosis.nodeNames().keySet())) {
+        if (!ring.diagnosis().members().containsAll(ring.diagnosis().nodeNames().keySet())) {
             return true;
         }
         return problems.stream()
@@ -101,9 +110,8 @@ record Evidence(Diagnosis diagnosis, LocalHealth.Snapshot own, HealthGroup.Respo
                         problem.severity() == Problem.Severity.CRITICAL || UNCERTAIN.containsKey(problem.kind()));
     }
 
-    private Optional<String> reasonNotToPredict(List<Problem> problems, NodeStatus status) {
-        // While a ring forms, the votes may include a node that has left.
-        if (!isSettled(status)) {
+    private Optional<String> reasonNotToPredict(List<Problem> problems) {
+        if (!ring.isSettled()) {
             return Optional.of("A new ring is forming.");
         }
         for (Problem problem : problems) {
@@ -115,13 +123,7 @@ record Evidence(Diagnosis diagnosis, LocalHealth.Snapshot own, HealthGroup.Respo
         return Optional.empty();
     }
 
-    private boolean isSettled(NodeStatus status) {
-        return status.synchronised()
-                && status.ring().state() == RingState.OPERATIONAL
-                && status.ring().members().equals(diagnosis.members());
-    }
-
-    private ClusterAssessment.Prediction prediction(Redundancy redundancy, Optional<String> reasonNotToPredict) {
+    private NodeSnapshot.Prediction prediction(Redundancy redundancy, Optional<String> reasonNotToPredict) {
         if (reasonNotToPredict.isPresent()) {
             return (operation, nodeIds) -> Redundancy.unknown(reasonNotToPredict.get());
         }
@@ -132,7 +134,7 @@ record Evidence(Diagnosis diagnosis, LocalHealth.Snapshot own, HealthGroup.Respo
     }
 
     private boolean isTwoNode() {
-        return diagnosis.members().size() == 2
-                && diagnosis.failover().times().guarantee() == FailoverTimes.Guarantee.NONE;
+        return ring.diagnosis().members().size() == 2
+                && ring.diagnosis().failover().times().guarantee() == FailoverTimes.Guarantee.NONE;
     }
 }

@@ -1,21 +1,14 @@
 package carousel.engine.internal.health;
 
-import static carousel.api.diagnosis.Problem.Severity.WARNING;
+import static carousel.api.internal.diagnosis.Problem.Severity.WARNING;
 
 import carousel.api.config.QuorumConfiguration;
-import carousel.api.diagnosis.Problem;
-import carousel.api.node.NodeNames;
+import carousel.api.internal.diagnosis.Problem;
 import carousel.api.quorum.NodeVotes;
-import carousel.api.quorum.Votequorum;
 import carousel.api.quorum.VotequorumInfo;
-import carousel.common.quorum.QuorumPrediction;
-import carousel.common.quorum.RemainingQuorum;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.concurrent.CompletableFuture;
-import java.util.function.Function;
 
 /**
  * Explains why fewer votes are present than expected. It omits the votes of configured nodes outside the ring, because
@@ -26,28 +19,6 @@ import java.util.function.Function;
 record ExpectedVotes(QuorumConfiguration configuration, List<Integer> members) {
     boolean areCounted() {
         return configuration.provider() == QuorumConfiguration.Provider.VOTEQUORUM;
-    }
-
-    /** Returns a function that predicts the quorum without some members. It does not block. */
-    CompletableFuture<Function<Set<Integer>, RemainingQuorum>> remainingQuorum(
-            Optional<Votequorum> service, NodeNames names) {
-        boolean hasProvider = configuration.provider() != QuorumConfiguration.Provider.NONE;
-        Function<Set<Integer>, RemainingQuorum> uncounted =
-                nodeIds -> hasProvider ? RemainingQuorum.UNCOUNTED : RemainingQuorum.NO_PROVIDER;
-        if (!areCounted() || service.isEmpty()) {
-            return CompletableFuture.completedFuture(uncounted);
-        }
-        return service.get()
-                .info(0)
-                .thenCombine(service.get().nodes(), (info, nodes) -> counted(info, nodes, names))
-                .exceptionally(failure -> uncounted);
-    }
-
-    private Function<Set<Integer>, RemainingQuorum> counted(
-            VotequorumInfo info, List<NodeVotes> nodes, NodeNames names) {
-        QuorumPrediction votes = QuorumPrediction.of(info, nodes, configuration);
-        boolean isQuorate = info.flags().contains(VotequorumInfo.Flag.QUORATE);
-        return nodeIds -> RemainingQuorum.without(nodeIds, votes, isQuorate, configuration.allowDownscale(), names);
     }
 
     /** Returns the problem of this node's quorum device, if its votes are missing. */

@@ -7,21 +7,26 @@ import carousel.api.cmap.CmapTrack;
 import carousel.api.cmap.Icmap;
 import carousel.api.config.ClusterConfiguration;
 import carousel.api.cpg.Cpg;
-import carousel.api.diagnosis.ClusterHealth;
-import carousel.api.diagnosis.Diagnosis;
-import carousel.api.diagnosis.HealthReport;
-import carousel.api.diagnosis.Problem;
-import carousel.api.diagnosis.ProblemSource;
-import carousel.api.internal.ClusterAssessment;
+import carousel.api.internal.NodeNames;
+import carousel.api.internal.NodeSnapshot;
+import carousel.api.internal.ParentStatus;
+import carousel.api.internal.ServiceReport;
 import carousel.api.internal.SubsystemLog;
+import carousel.api.internal.diagnosis.Diagnosis;
+import carousel.api.internal.diagnosis.Problem;
 import carousel.api.knet.LinkStatus;
 import carousel.api.node.Node;
-import carousel.api.node.NodeNames;
 import carousel.api.node.NodeStatus;
 import carousel.api.process.ThreadPools;
+import carousel.api.quorum.NodeVotes;
+import carousel.api.quorum.Quorum;
 import carousel.api.quorum.Votequorum;
+import carousel.api.quorum.VotequorumInfo;
+import carousel.api.satellite.SatelliteOverview;
+import carousel.api.satellite.Satellites;
 import carousel.common.concurrent.SerialExecutor;
 import carousel.common.log.Futures;
+import carousel.common.quorum.RemainingQuorum;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -53,16 +58,16 @@ import org.osgi.service.component.annotations.ReferencePolicyOption;
 import org.slf4j.Logger;
 
 /**
- * Provides {@link ClusterHealth}. It has no timer, and holds threads only during and shortly after a query.
+ * Takes the {@link NodeSnapshot}s. It has no timer, and holds threads only during and shortly after a query.
  *
  * <p>The node joins the {@link HealthGroup} only once it uses a feature that Corosync lacks. A node that merely
  * replaces a Corosync daemon therefore has the same process groups as that daemon.
  */
 @Component(
         configurationPolicy = ConfigurationPolicy.IGNORE,
-        service = {ClusterHealth.class, ClusterAssessment.Source.class, HealthComponent.class},
+        service = {NodeSnapshot.Source.class, HealthComponent.class},
         immediate = true)
-public final class HealthComponent implements ClusterHealth, ClusterAssessment.Source {
+public final class HealthComponent implements NodeSnapshot.Source {
     private static final Logger LOG = SubsystemLog.of("MAIN");
 
     private static final String MANAGED_KEY = "runtime.config.cluster_managed";
@@ -75,13 +80,16 @@ public final class HealthComponent implements ClusterHealth, ClusterAssessment.S
     /** Leaves a peer the time to report a service that does not respond. A scrape of the metrics waits for 5 s. */
     private static final Duration PEER_TIMEOUT = Duration.ofSeconds(4);
 
+    /** The time for a satellite's parent to return the votes. */
+    private static final Duration PARENT_TIMEOUT = Duration.ofSeconds(1);
+
     private static final Duration NODE_TIMEOUT = Duration.ofSeconds(10);
 
     private final ExecutorService threads = ThreadPools.cached("carousel-health");
     private final Executor events = new SerialExecutor(threads, failure -> LOG.warn("Cannot join a group", failure));
     private final Map<Icmap, List<CmapTrack>> tracks = new ConcurrentHashMap<>();
     private final Node node;
-    private final NodeServices services;
+    private final OsgiServices services;
     private final LocalHealth local;
     private final HealthGroup group;
     private final Bundle framework;
@@ -101,6 +109,7 @@ public final class HealthComponent implements ClusterHealth, ClusterAssessment.S
         this.node = node;
         framework = context.getBundle(Constants.SYSTEM_BUNDLE_ID);
         services = new OsgiServices(context);
+        context.addServiceListener(services);
         local = new LocalHealth(
                 services,
                 threads,
@@ -109,8 +118,7 @@ public final class HealthComponent implements ClusterHealth, ClusterAssessment.S
         group = new HealthGroup(
                 this::collectForPeers,
                 (task, delayNanos) -> CompletableFuture.delayedExecutor(delayNanos, TimeUnit.NANOSECONDS, events)
-                        .execute(task),
-                TimeUnit.MILLISECONDS.toMicros(System.currentTimeMillis()));
+                        .execute(task));
     }
 
     /** Takes part in the launcher's drain, only to learn that it has begun. */
@@ -184,7 +192,8 @@ public final class HealthComponent implements ClusterHealth, ClusterAssessment.S
     }
 
     @Deactivate
-    synchronized void deactivate() {
+    synchronized void deactivate(BundleContext context) {
+        context.removeServiceListener(services);
         isClosed = true;
         if (drain != null) {
             drain.unregister();
@@ -201,16 +210,18 @@ public final class HealthComponent implements ClusterHealth, ClusterAssessment.S
         return forPeers;
     }
 
-    private LocalHealth.Snapshot collect(boolean needsOffers) throws InterruptedException {
-        ClusterConfiguration configuration = await(node.configuration());
+    private LocalHealth.Result collect(boolean needsOffers) throws InterruptedException {
+        CompletableFuture<ClusterConfiguration> loaded = node.configuration(); // Both queries share a wake-up.
         NodeStatus status = await(node.status());
-        LocalHealth.Snapshot snapshot = local.collect(
-                configuration.local().nodeId(),
-                NodeNames.of(configuration),
-                configuration.keys(),
-                configuration.witnessIds(),
+        ClusterConfiguration configuration = await(loaded);
+        Set<Integer> witnessIds = configuration.witnessIds();
+        int localId = configuration.local().nodeId();
+        ServiceReport.Query query = new ServiceReport.Query(
+                localId, NodeNames.of(configuration), configuration.keys(), local.maintenance(witnessIds), needsOffers);
+        LocalHealth.Result result = local.collect(
+                query,
                 new ExpectedVotes(configuration.quorum(), status.ring().members()),
-                needsOffers);
+                witnessIds.contains(localId));
         List<Problem> problems = new ArrayList<>();
         if (DetectionProblems.mayRelay(configuration) && await(hasMembers(DetectionProblems.DLM_GROUP))) {
             problems.add(DetectionProblems.relayUnderDlm());
@@ -220,12 +231,12 @@ public final class HealthComponent implements ClusterHealth, ClusterAssessment.S
                 ? NetworkProblems.lostAddress(configuration.local(), isManaged())
                 : Optional.empty();
         List<Problem> own = new ArrayList<>(lost.stream().toList());
-        if (node instanceof ProblemSource ring) {
-            own.addAll(await(ring.problems().toCompletableFuture()));
+        if (node instanceof ServiceReport.Source ring) {
+            own.addAll(await(ring.report(query)).own());
         }
-        NodeHealth health = snapshot.health().plus(own, problems);
+        NodeHealth health = result.health().plus(own, problems);
         boolean isStopping = isDraining || framework.getState() == Bundle.STOPPING;
-        return snapshot.with(isStopping ? health.whileStopping() : health);
+        return result.with(isStopping ? health.whileStopping() : health);
     }
 
     private boolean isManaged() {
@@ -241,39 +252,61 @@ public final class HealthComponent implements ClusterHealth, ClusterAssessment.S
     }
 
     @Override
-    public CompletableFuture<HealthReport> report() {
-        return submit(() -> assemble().report());
+    public CompletableFuture<NodeSnapshot> takeWithoutServices() {
+        return submit(this::describeRing);
     }
 
     @Override
-    public CompletableFuture<ClusterAssessment> assess() {
+    public CompletableFuture<NodeSnapshot> take() {
         return submit(this::assemble);
     }
 
-    private ClusterAssessment assemble() throws InterruptedException {
+    private NodeSnapshot describeRing() throws InterruptedException {
+        Diagnosis diagnosis = await(Diagnosis.of(node));
+        Optional<Votequorum> counter = services.first(Votequorum.class);
+        // The queries fail if votequorum is not the provider.
+        Duration timeout = local.isSatellite() ? PARENT_TIMEOUT : NODE_TIMEOUT;
+        Optional<VotequorumInfo> votes = tryAwait(counter.map(service -> service.info(0)), timeout);
+        List<NodeVotes> nodeVotes = tryAwait(votes.flatMap(_ -> counter).map(Votequorum::nodes), timeout)
+                .orElse(List.of());
+        return new NodeSnapshot(
+                await(node.configuration()),
+                await(node.status()),
+                diagnosis,
+                services.first(Quorum.class).map(Quorum::state).orElse(null),
+                votes.orElse(null),
+                nodeVotes,
+                services.first(ParentStatus.Source.class)
+                        .map(ParentStatus.Source::parentStatus)
+                        .orElse(null),
+                NodeSnapshot.Services.UNKNOWN);
+    }
+
+    private NodeSnapshot assemble() throws InterruptedException {
+        // The query fails on a node that is no parent.
+        Optional<CompletableFuture<SatelliteOverview>> satellites =
+                services.first(Satellites.class).map(Satellites::overview);
         long deadlineNanos = System.nanoTime() + PEER_TIMEOUT.toNanos();
         try (HealthGroup.Query query = group.ask()) {
-            LocalHealth.Snapshot own = collect(true);
-            Futures.tryAwait(query.completion(), Duration.ofNanos(deadlineNanos - System.nanoTime()));
-            Diagnosis diagnosis = await(Diagnosis.of(node));
-            ClusterConfiguration configuration = await(node.configuration());
+            LocalHealth.Result own = collect(true);
+            HealthGroup.Responses responses = query.await(Duration.ofNanos(deadlineNanos - System.nanoTime()));
+            NodeSnapshot ring = describeRing();
+            Diagnosis diagnosis = ring.diagnosis();
             boolean isManaged = isManaged();
             List<Integer> obliged = NetworkProblems.carouselPeers(diagnosis).stream()
                     .filter(id -> isManaged
                             || group.hasLeftOnlyTheGroup(
                                     id, diagnosis.failover().recentDepartures()))
                     .toList();
-            Optional<Votequorum> votes = local.isSatellite() ? Optional.empty() : services.first(Votequorum.class);
-            ClusterAssessment assessment = new Evidence(
-                            diagnosis, own, query.responses().expecting(obliged), exchangesReports())
+
+            return new Evidence(ring, own, responses.expecting(obliged), exchangesReports())
                     .assess(
-                            await(new ExpectedVotes(configuration.quorum(), diagnosis.members())
-                                    .remainingQuorum(votes, NodeNames.of(configuration))),
-                            new RequiredBundles(services, configuration.keys()).needsParent() && !local.isSatellite(),
-                            await(node.status()));
-            return await(hasMembers(DetectionProblems.PACEMAKER_GROUP))
-                    ? DetectionProblems.underPacemaker(assessment)
-                    : assessment;
+                            nodeIds -> RemainingQuorum.without(nodeIds, ring),
+                            new RequiredBundles(services, ring.configuration().keys()).needsParent()
+                                    && !local.isSatellite(),
+                            tryAwait(satellites, Duration.ofNanos(deadlineNanos - System.nanoTime()))
+                                    .orElse(null),
+                            await(hasMembers(DetectionProblems.PACEMAKER_GROUP)));
         }
     }
 
@@ -284,8 +317,7 @@ public final class HealthComponent implements ClusterHealth, ClusterAssessment.S
     List<Problem> localProblems() throws InterruptedException {
         NodeHealth own = collect(false).health();
         Diagnosis diagnosis = await(Diagnosis.of(node));
-        List<Problem> problems =
-                new ArrayList<>(HealthReport.of(diagnosis, List.of()).problems());
+        List<Problem> problems = new ArrayList<>(diagnosis.problems(List.of()));
         problems.removeIf(problem -> !problem.isFault());
         problems.addAll(ProblemList.of(
                 new NodeNames(diagnosis.nodeNames()),
@@ -294,7 +326,7 @@ public final class HealthComponent implements ClusterHealth, ClusterAssessment.S
                 HealthGroup.Responses.NONE,
                 List.of()));
         if (!own.unserved().isEmpty()) {
-            assemble().report().serviceProblems().stream()
+            assemble().services().problems().stream()
                     .filter(problem -> problem.kind().equals(ProblemList.ADDRESS_DOWN))
                     .forEach(problems::add);
         }
@@ -309,6 +341,12 @@ public final class HealthComponent implements ClusterHealth, ClusterAssessment.S
                 () -> new CorosyncException(
                         CorosyncStatus.TRY_AGAIN,
                         "The node did not respond within " + NODE_TIMEOUT.toSeconds() + " seconds."));
+    }
+
+    /** Returns nothing if the service is absent, fails or does not respond. */
+    private static <T> Optional<T> tryAwait(Optional<CompletableFuture<T>> query, Duration timeout)
+            throws InterruptedException {
+        return query.isEmpty() ? Optional.empty() : Futures.tryAwait(query.get(), timeout);
     }
 
     private <T> CompletableFuture<T> submit(Callable<T> task) {

@@ -1,43 +1,36 @@
 package carousel.engine.internal.health;
 
 import carousel.api.cpg.Cpg;
-import carousel.api.cpg.CpgSession;
-import carousel.api.cpg.GroupChange;
 import carousel.api.cpg.GroupMember;
-import carousel.api.cpg.InternalGroup;
-import carousel.api.cpg.InternalGroupListener;
-import carousel.api.cpg.PendingRequests;
 import carousel.api.internal.SubsystemLog;
 import carousel.api.totem.Departure;
+import carousel.common.group.PeerGroup;
+import carousel.common.group.PeerReply;
 import carousel.common.group.RejoiningSession;
 import carousel.common.log.Futures;
 import carousel.common.wire.Decoder;
 import carousel.common.wire.Encoder;
-import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 
 /**
  * Asks the other nodes for their problems, and responds to their queries. It keeps no shared state and sends nothing
- * between queries. Thread-safe.
- *
- * <p>A message consists of its type (1 byte), the id of the node that asked (4 bytes) and the number of its query (8
- * bytes). A response continues with a {@link NodeHealth}. Unknown types are ignored.
+ * between queries. A request is empty, and its reply is a {@link NodeHealth}. Thread-safe.
  */
-final class HealthGroup implements InternalGroupListener, AutoCloseable {
+final class HealthGroup implements AutoCloseable {
     private static final Logger LOG = SubsystemLog.of("MAIN");
-    private static final int QUERY = 1;
-    private static final int RESPONSE = 2;
     private static final long SYNCHRONISATION_MILLIS = 3000;
 
     /**
@@ -58,9 +51,8 @@ final class HealthGroup implements InternalGroupListener, AutoCloseable {
     }
 
     private final Supplier<CompletableFuture<NodeHealth>> local;
-    private final PendingRequests<Integer, NodeHealth> queries = new PendingRequests<>(Runnable::run);
-    private final RejoiningSession session;
-    private final AtomicLong numbers;
+    private final PeerGroup group;
+    private final PreviousHealthProtocol previous;
 
     /** When each node last left the group. */
     private final Map<Integer, Long> leftNanos = new ConcurrentHashMap<>();
@@ -69,30 +61,25 @@ final class HealthGroup implements InternalGroupListener, AutoCloseable {
      * Creates a member that has not joined yet.
      *
      * @param local collects this node's problems without blocking
-     * @param firstNumber exceeds the numbers of this node's earlier queries, whose responses may still arrive
      */
-    HealthGroup(Supplier<CompletableFuture<NodeHealth>> local, RejoiningSession.Scheduler rejoins, long firstNumber) {
+    HealthGroup(Supplier<CompletableFuture<NodeHealth>> local, RejoiningSession.Scheduler rejoins) {
         this.local = local;
-        session = new RejoiningSession(this, rejoins, LOG);
-        numbers = new AtomicLong(firstNumber);
+        group = new PeerGroup(null, new Events(), rejoins, LOG);
+        previous = new PreviousHealthProtocol(this::respond);
     }
 
     void join(Cpg cpg) {
-        session.join(listener -> cpg.join(InternalGroup.HEALTH.groupName(), listener));
+        group.join(listener -> previous.join(cpg, listener));
     }
 
     /** Sends a query to the other nodes in the group, if there are any. */
     Query ask() {
-        long number = numbers.incrementAndGet();
-        int self = self();
-        Set<Integer> others = new HashSet<>(queries.peers());
-        others.remove(self);
-        Query query = new Query(queries.open(number), others);
-        queries.expect(number, others);
-        if (!others.isEmpty()) {
-            send(header(QUERY, self, number));
-        }
-        return query;
+        GroupMember self = group.self();
+        List<GroupMember> others = group.peers().stream()
+                .filter(peer -> self != null && peer.nodeId() != self.nodeId())
+                .toList();
+        PeerGroup.Call call = group.call(others, ByteBuffer.allocate(0));
+        return new Query(call, others.isEmpty() ? () -> {} : previous.ask(call));
     }
 
     /** Returns whether a node has left the group without leaving the ring, as when its cpg service stops. */
@@ -107,83 +94,70 @@ final class HealthGroup implements InternalGroupListener, AutoCloseable {
                 .noneMatch(departure -> departure.nodeId() == nodeId && departure.ageMillis() < ageMillis);
     }
 
-    private int self() {
-        CpgSession current = session.current();
-        return current == null ? 0 : current.self().nodeId();
-    }
-
-    private static Encoder header(int type, int askerId, long number) {
-        return new Encoder().putByte(type).putInt(askerId).putLong(number);
-    }
-
-    /** Sends a message. If that fails, the node that asked reports the missing response. */
-    private void send(Encoder message) {
-        Futures.logFailureAtDebug(session.multicast(message.toBuffer()), LOG, "Sending a health message");
-    }
-
-    @Override
-    public void delivered(GroupMember sender, ByteBuffer message) {
-        try {
-            Decoder in = new Decoder(message);
-            int type = in.getUnsignedByte();
-            int askerId = in.getInt();
-            long number = in.getLong();
-            if (type == QUERY && sender.nodeId() != self()) {
-                respond(header(RESPONSE, sender.nodeId(), number));
-            } else if (type == RESPONSE && askerId == self()) {
-                queries.responded(number, sender.nodeId(), NodeHealth.read(in));
-            }
-        } catch (BufferUnderflowException e) {
-            LOG.debug("Dropped a malformed health message from node {}", Integer.toUnsignedString(sender.nodeId()));
-        }
-    }
-
-    private void respond(Encoder response) {
+    /** Sends no reply if the collection fails. The node that asked then reports the missing response. */
+    private void respond(Consumer<PeerReply> reply) {
         Futures.logFailureAtDebug(
                 local.get().thenAccept(health -> {
-                    health.writeTo(response);
-                    send(response);
+                    Encoder content = new Encoder();
+                    health.writeTo(content);
+                    reply.accept(PeerReply.of(content.toBuffer()));
                 }),
                 LOG,
                 "Collecting this node's problems");
     }
 
-    @Override
-    public void membershipChanged(GroupChange change) {
-        change.left().forEach(left -> leftNanos.put(left.member().nodeId(), System.nanoTime()));
-        queries.setPeers(change.members().stream().map(GroupMember::nodeId).toList());
-    }
-
-    @Override
-    public void sessionEnded(String reason) {
-        queries.setPeers(Set.of());
-    }
-
     /** Leaves the group. {@link #join} may be called again. */
     @Override
     public void close() {
-        session.close();
-        queries.setPeers(Set.of());
+        group.close();
     }
 
-    /** A query that waits for responses until it is closed. */
-    record Query(PendingRequests<Integer, NodeHealth>.Request request, Set<Integer> asked) implements AutoCloseable {
-        /** Returns a future that completes when every node has responded or left. */
-        CompletableFuture<?> completion() {
-            return request.result();
+    private final class Events implements PeerGroup.Handler {
+        @Override
+        public void requested(GroupMember sender, ByteBuffer request, Consumer<PeerReply> reply) {
+            respond(reply);
+        }
+
+        @Override
+        public void left(GroupMember peer) {
+            if (group.self() != null) { // Otherwise it is this node that has left.
+                leftNanos.put(peer.nodeId(), System.nanoTime());
+            }
+        }
+    }
+
+    /** A query that accepts responses until it is closed. */
+    record Query(PeerGroup.Call call, Runnable onClose) implements AutoCloseable {
+        /** Waits until every node has responded or left, and returns the outcome. */
+        Responses await(Duration timeout) throws InterruptedException {
+            return decode(call.await(timeout));
         }
 
         /** Returns the outcome so far. */
         Responses responses() {
-            Map<Integer, NodeHealth> received = request.responses();
-            Set<Integer> silent = new HashSet<>(asked);
-            silent.removeAll(received.keySet());
-            return new Responses(received, silent);
+            return decode(call.results(Duration.ZERO));
+        }
+
+        private static Responses decode(Map<GroupMember, PeerReply> replies) {
+            Map<Integer, NodeHealth> received = new TreeMap<>();
+            replies.forEach((peer, reply) -> {
+                try {
+                    if (reply.isDone()) {
+                        received.put(peer.nodeId(), NodeHealth.read(new Decoder(reply.content())));
+                    }
+                } catch (RuntimeException e) {
+                    LOG.debug("Dropped a malformed health report from member {}", peer, e);
+                }
+            });
+            return new Responses(received, Set.of())
+                    .expecting(
+                            replies.keySet().stream().map(GroupMember::nodeId).toList());
         }
 
         @Override
         public void close() {
-            request.close();
+            call.close();
+            onClose.run();
         }
     }
 }

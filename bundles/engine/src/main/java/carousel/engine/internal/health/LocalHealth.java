@@ -1,33 +1,32 @@
 package carousel.engine.internal.health;
 
-import static carousel.api.diagnosis.Problem.Severity.CRITICAL;
-import static carousel.api.diagnosis.Problem.Severity.WARNING;
+import static carousel.api.internal.diagnosis.Problem.Severity.CRITICAL;
+import static carousel.api.internal.diagnosis.Problem.Severity.WARNING;
 
-import carousel.api.diagnosis.Problem;
-import carousel.api.diagnosis.ProblemSource;
 import carousel.api.internal.ParentStatus;
 import carousel.api.internal.ServiceOffer;
 import carousel.api.internal.ServiceReport;
-import carousel.api.maglev.BalancerStatus;
-import carousel.api.maglev.LoadBalancer;
-import carousel.api.maintenance.Maintenance;
-import carousel.api.maintenance.MaintenanceState;
-import carousel.api.node.NodeNames;
+import carousel.api.internal.diagnosis.Problem;
+import carousel.api.internal.maglev.BalancerStatus;
+import carousel.api.internal.maglev.LoadBalancer;
+import carousel.api.internal.maintenance.Maintenance;
+import carousel.api.internal.maintenance.MaintenanceState;
 import carousel.api.quorum.Quorum;
 import carousel.api.quorum.Votequorum;
 import carousel.api.quorum.VotequorumInfo;
 import carousel.api.sam.ApplicationStatus;
 import carousel.api.sam.Sam;
+import carousel.api.satellite.Satellites;
 import carousel.common.log.Futures;
 import carousel.engine.internal.health.NodeServices.BundleState;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
@@ -35,6 +34,8 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Queries the services of this node. A configured service that is absent, fails or does not respond is a problem, so
@@ -45,13 +46,13 @@ final class LocalHealth {
     private static final String SATELLITE = "carousel.satellite";
 
     /** The state of this node's services, and the problems that follow from it. */
-    record Snapshot(
+    record Result(
             List<ApplicationStatus> applications,
             BalancerStatus balancer,
             MaintenanceState maintenance,
             NodeHealth health) {
-        Snapshot with(NodeHealth other) {
-            return new Snapshot(applications, balancer, maintenance, other);
+        Result with(NodeHealth other) {
+            return new Result(applications, balancer, maintenance, other);
         }
     }
 
@@ -66,18 +67,18 @@ final class LocalHealth {
             this.type = type;
         }
 
-        List<Call<T>> start(Function<S, CompletionStage<T>> method) {
-            return start(services.all(type), method);
+        List<Call<T>> start(Function<S, CompletionStage<T>> method, CallBatch batch) {
+            return start(services.all(type), method, batch);
         }
 
         private synchronized List<Call<T>> start(
-                List<NodeServices.Found<S>> all, Function<S, CompletionStage<T>> method) {
+                List<NodeServices.Found<S>> all, Function<S, CompletionStage<T>> method, CallBatch batch) {
             Map<S, CompletableFuture<T>> current = new HashMap<>();
             List<Call<T>> calls = new ArrayList<>();
             for (NodeServices.Found<S> found : all) {
                 CompletableFuture<T> result = latest.get(found.service());
                 if (result == null || result.isDone()) {
-                    result = CompletableFuture.completedFuture(found.service()).thenComposeAsync(method, threads);
+                    result = CompletableFuture.completedFuture(found.service()).thenComposeAsync(method, batch);
                 }
                 current.put(found.service(), result);
                 calls.add(new Call<>(found.bundle(), result));
@@ -94,7 +95,6 @@ final class LocalHealth {
     private final Calls<Sam, List<ApplicationStatus>> supervisors = new Calls<>(Sam.class);
     private final Calls<LoadBalancer, BalancerStatus> balancers = new Calls<>(LoadBalancer.class);
     private final Calls<Votequorum, VotequorumInfo> counters = new Calls<>(Votequorum.class);
-    private final Calls<ProblemSource, List<Problem>> sources = new Calls<>(ProblemSource.class);
 
     // A query for offers must not share a call that may omit them.
     private final Calls<ServiceReport.Source, ServiceReport> withOffers = new Calls<>(ServiceReport.Source.class);
@@ -109,33 +109,33 @@ final class LocalHealth {
     }
 
     /**
-     * Blocks until all services have responded, or until the timeout.
-     *
-     * @param keys those of corosync.conf
-     * @param needsOffers whether the services examine the host for their offers, which is too costly for a sample
+     * Blocks until all services have responded, or until the timeout. For a sample, which needs no offers, the result
+     * also lacks the applications and the digests.
      */
-    Snapshot collect(
-            int localId,
-            NodeNames names,
-            SortedMap<String, String> keys,
-            Set<Integer> witnessIds,
-            ExpectedVotes votes,
-            boolean needsOffers)
-            throws InterruptedException {
+    Result collect(ServiceReport.Query query, ExpectedVotes votes, boolean isWitness) throws InterruptedException {
         Round round = new Round();
         boolean isSatellite = isSatellite();
-        MaintenanceState maintenance = services.first(Maintenance.class)
-                .map(service -> withoutStandby(service.state(), witnessIds))
-                .orElse(MaintenanceState.NONE);
-        ServiceReport.Query query = new ServiceReport.Query(localId, names, keys, maintenance, needsOffers);
-        List<Call<ServiceReport>> reportCalls =
-                (needsOffers ? withOffers : withoutOffers).start(source -> source.report(query));
-        List<Call<List<ApplicationStatus>>> samCalls = supervisors.start(Sam::applications);
-        List<Call<BalancerStatus>> balancerCalls = balancers.start(LoadBalancer::status);
-        List<Call<List<Problem>>> sourceCalls =
-                sources.start(source -> source.problems().thenApply(List::copyOf));
-        List<Call<VotequorumInfo>> voteCalls =
-                votes.areCounted() && !isSatellite ? counters.start(counter -> counter.info(0)) : List.of();
+        Set<String> providers = providerBundles();
+
+        CallBatch batch = new CallBatch();
+        List<Call<ServiceReport>> reportCalls;
+        List<Call<List<ApplicationStatus>>> samCalls;
+        List<Call<BalancerStatus>> balancerCalls;
+        List<Call<VotequorumInfo>> voteCalls;
+        try {
+            reportCalls =
+                    (query.needsOffers() ? withOffers : withoutOffers).start(source -> source.report(query), batch);
+            samCalls = query.needsOffers() ? supervisors.start(Sam::applications, batch) : List.of();
+            // Even a sample needs this call, because only it notices a data plane that hangs.
+            balancerCalls = balancers.start(LoadBalancer::status, batch);
+            voteCalls =
+                    votes.areCounted() && !isSatellite ? counters.start(counter -> counter.info(0), batch) : List.of();
+        } finally {
+            batch.runOn(threads); // Later queries wait for these calls instead of repeating them.
+        }
+
+        round.awaitAll(
+                Stream.of(reportCalls, samCalls, balancerCalls, voteCalls).flatMap(List::stream));
 
         // Without a parent, a satellite knows nothing about quorum. It reports the missing parent instead.
         if (services.first(ParentStatus.Source.class)
@@ -143,38 +143,48 @@ final class LocalHealth {
                 .isEmpty()) {
             round.addQuorum(votes, voteCalls);
         }
-        RequiredBundles required = new RequiredBundles(services, keys);
+        RequiredBundles required = new RequiredBundles(services, query.keys());
+
         if (!isSatellite) {
-            round.own.addAll(required.ofSections(servingBundles(reportCalls)));
+            Set<String> serving = new HashSet<>(providers);
+            services.first(Quorum.class).ifPresent(quorum -> serving.add(RequiredBundles.QUORUM));
+            round.own.addAll(required.ofSections(serving));
         }
         round.own.addAll(required.stopped());
-        List<ServiceReport> reports = round.await(reportCalls);
-        reports.forEach(round::add);
-        round.await(sourceCalls).forEach(round.own::addAll);
+        // Among problems of one severity, those of the cluster's services come first.
+        Map<Boolean, List<Call<ServiceReport>>> byProvider =
+                reportCalls.stream().collect(Collectors.partitioningBy(call -> providers.contains(call.bundle())));
+        round.await(byProvider.getOrDefault(true, List.of())).forEach(round::add);
+        boolean hasAllOffers = Collections.disjoint(providers, round.unresponsive);
+        round.await(byProvider.getOrDefault(false, List.of())).forEach(round::add);
         List<ApplicationStatus> applications =
                 round.await(samCalls).stream().findFirst().orElse(List.of());
         BalancerStatus balancer =
                 round.await(balancerCalls).stream().findFirst().orElse(BalancerStatus.NONE);
 
         NodeHealth health = round.health()
-                .withDigests(isSatellite ? Map.of() : SectionDigests.of(keys, witnessIds.contains(localId)))
-                .withOffers(release, new NodeOffers(round.offers, reports.size() == reportCalls.size(), false));
-        return new Snapshot(applications, balancer, maintenance, health);
+                .withDigests(
+                        isSatellite || !query.needsOffers() ? Map.of() : SectionDigests.of(query.keys(), isWitness))
+                .withOffers(release, new NodeOffers(round.offers, hasAllOffers, false));
+        return new Result(applications, balancer, query.maintenance(), health);
     }
 
-    private Set<String> servingBundles(List<Call<ServiceReport>> reportCalls) {
-        Set<String> serving = new HashSet<>();
-        reportCalls.forEach(call -> serving.add(call.bundle()));
-        services.first(Quorum.class).ifPresent(quorum -> serving.add(RequiredBundles.QUORUM));
-        return serving;
+    /** Returns the bundles that provide services of the cluster, and so make offers. */
+    private Set<String> providerBundles() {
+        return Stream.of(Sam.class, LoadBalancer.class, Satellites.class)
+                .flatMap(type -> services.all(type).stream())
+                .map(NodeServices.Found::bundle)
+                .collect(Collectors.toSet());
     }
 
     boolean isSatellite() {
         return services.stateOf(SATELLITE) != BundleState.ABSENT;
     }
 
-    /** Hides the standby mode that a node had before it became a witness, because it no longer has an effect. */
-    private static MaintenanceState withoutStandby(MaintenanceState state, Set<Integer> witnessIds) {
+    /** Returns the modes, without the standby that a node had before it became a witness, which has no effect. */
+    MaintenanceState maintenance(Set<Integer> witnessIds) {
+        MaintenanceState state =
+                services.first(Maintenance.class).map(Maintenance::state).orElse(MaintenanceState.NONE);
         Set<Integer> standby = new HashSet<>(state.standbyNodeIds());
         standby.removeAll(witnessIds);
         return new MaintenanceState(standby, state.disabled(), state.frozen(), state.preferredNodeIds());
@@ -187,7 +197,7 @@ final class LocalHealth {
         private final List<Problem> shared = new ArrayList<>();
         private final List<String> served = new ArrayList<>();
         private final List<String> unserved = new ArrayList<>();
-        private final Set<String> unresponsive = new HashSet<>();
+        final Set<String> unresponsive = new HashSet<>();
         private final long deadlineNanos = System.nanoTime() + timeout.toNanos();
 
         void addQuorum(ExpectedVotes votes, List<Call<VotequorumInfo>> calls) throws InterruptedException {
@@ -220,6 +230,13 @@ final class LocalHealth {
 
         NodeHealth health() {
             return new NodeHealth(own, shared, served, unserved);
+        }
+
+        /** Waits until all calls have completed or the time is up, so that this thread wakes up only once for them. */
+        void awaitAll(Stream<Call<?>> calls) throws InterruptedException {
+            CompletableFuture<?> all =
+                    CompletableFuture.allOf(calls.map(Call::result).toArray(CompletableFuture<?>[]::new));
+            Futures.tryAwait(all, Duration.ofNanos(deadlineNanos - System.nanoTime()));
         }
 
         /** Returns the results of the calls that succeed in time. */

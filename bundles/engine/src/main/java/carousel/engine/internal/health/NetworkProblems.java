@@ -1,12 +1,12 @@
 package carousel.engine.internal.health;
 
-import carousel.api.config.AddressText;
 import carousel.api.config.NodeConfiguration;
-import carousel.api.diagnosis.Diagnosis;
-import carousel.api.diagnosis.Problem;
+import carousel.api.internal.NodeNames;
+import carousel.api.internal.config.AddressText;
+import carousel.api.internal.diagnosis.Diagnosis;
+import carousel.api.internal.diagnosis.Problem;
 import carousel.api.knet.PeerKind;
 import carousel.api.knet.PeerReport;
-import carousel.api.node.NodeNames;
 import java.net.InetAddress;
 import java.net.NetworkInterface;
 import java.net.SocketException;

@@ -1,7 +1,7 @@
 package carousel.engine.internal.health;
 
-import carousel.api.diagnosis.Problem;
-import carousel.api.diagnosis.Problem.Severity;
+import carousel.api.internal.diagnosis.Problem;
+import carousel.api.internal.diagnosis.Problem.Severity;
 import carousel.common.wire.Decoder;
 import carousel.common.wire.Encoder;
 import java.util.ArrayList;

@@ -6,6 +6,7 @@ import carousel.api.internal.ServiceOffer;
 import carousel.api.internal.ServiceOffer.Caveat;
 import carousel.common.wire.Decoder;
 import carousel.common.wire.Encoder;
+import java.nio.BufferUnderflowException;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -17,7 +18,7 @@ import java.util.stream.Stream;
  * The offers of one node, and their format in a health message.
  *
  * <p>The message begins with a list in which a tag and a name identify each service. The two flags and the exact state
- * of each offer follow. The caveats come last. Release 0.8.0 sends none, so its singletons count as unproven.
+ * of each offer follow. The caveats come last.
  *
  * @param isComplete false if a bundle has not responded, so that the node may provide further services
  * @param isStopping whether the node's shutdown has begun
@@ -78,12 +79,15 @@ record NodeOffers(List<ServiceOffer> list, boolean isComplete, boolean isStoppin
         boolean isStopping = in.getBoolean();
         List<State> states =
                 in.getList(part -> new State(part.getBoolean(), new HashSet<>(part.getList(Decoder::getInt))));
+        // For nodes of 0.8.0: they send no caveats, so their singletons count as unproven. They ignore those of others.
         List<String> caveats = release.startsWith("0.8.") ? List.of() : in.getList(Decoder::getString);
+        if (states.size() != listed.size()) {
+            throw new BufferUnderflowException();
+        }
         List<ServiceOffer> offers = new ArrayList<>();
         for (int i = 0; i < listed.size(); i++) {
             Listed offer = listed.get(i);
-            State state =
-                    i < states.size() ? states.get(i) : new State(offer.reason().isEmpty(), Set.of());
+            State state = states.get(i);
             String caveat = i < caveats.size() ? caveats.get(i) : "";
             serviceOf(offer.service())
                     .ifPresent(service -> offers.add(new ServiceOffer(

@@ -4,18 +4,46 @@ import carousel.api.node.Node;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import org.osgi.framework.AllServiceListener;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.Constants;
 import org.osgi.framework.InvalidSyntaxException;
+import org.osgi.framework.ServiceEvent;
 import org.osgi.framework.ServiceReference;
 import org.osgi.framework.startlevel.BundleStartLevel;
 import org.osgi.framework.startlevel.FrameworkStartLevel;
 
-/** Looks services up for each use. The framework releases a service when its bundle or the engine stops. */
-record OsgiServices(BundleContext context) implements NodeServices {
+/**
+ * Remembers the services that it has found until the next service event, because a lookup costs more than most reports.
+ * The framework releases a service when its bundle or the engine stops. Thread-safe.
+ */
+final class OsgiServices implements NodeServices, AllServiceListener {
+    private final BundleContext context;
+
+    /** An event replaces the map, which also discards the result of a concurrent lookup. */
+    private volatile Map<Class<?>, List<?>> known = new ConcurrentHashMap<>();
+
+    /** Creates an instance, which the caller must add as a service listener before it is used. */
+    OsgiServices(BundleContext context) {
+        this.context = context;
+    }
+
+    @Override
+    public void serviceChanged(ServiceEvent event) {
+        known = new ConcurrentHashMap<>();
+    }
+
     @Override
     public <S> List<Found<S>> all(Class<S> type) {
+        Map<Class<?>, List<?>> cache = known;
+        @SuppressWarnings("unchecked") // Each list is stored under the type of its services.
+        List<Found<S>> cached = (List<Found<S>>) cache.get(type);
+        if (cached != null) {
+            return cached;
+        }
         List<ServiceReference<S>> references;
         try {
             references = new ArrayList<>(context.getServiceReferences(type, null));
@@ -31,7 +59,12 @@ record OsgiServices(BundleContext context) implements NodeServices {
                 found.add(new Found<>(service, String.valueOf(bundle.getSymbolicName())));
             }
         }
-        return found;
+        List<Found<S>> result = List.copyOf(found);
+        // A service that has failed to activate may succeed later, without an event.
+        if (result.size() == references.size()) {
+            cache.put(type, result);
+        }
+        return result;
     }
 
     @Override

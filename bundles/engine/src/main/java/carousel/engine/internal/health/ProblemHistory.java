@@ -1,9 +1,9 @@
 package carousel.engine.internal.health;
 
-import carousel.api.diagnosis.Problem;
-import carousel.api.diagnosis.Problem.Severity;
-import carousel.api.diagnosis.ProblemChange;
-import carousel.api.diagnosis.ProblemChange.State;
+import carousel.api.internal.diagnosis.Problem;
+import carousel.api.internal.diagnosis.Problem.Severity;
+import carousel.api.internal.diagnosis.ProblemChange;
+import carousel.api.internal.diagnosis.ProblemChange.State;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.EnumSet;

@@ -1,12 +1,12 @@
 package carousel.engine.internal.health;
 
-import carousel.api.diagnosis.Problem;
-import carousel.api.internal.ClusterAssessment.Operation;
+import carousel.api.internal.NodeNames;
+import carousel.api.internal.NodeSnapshot.Operation;
 import carousel.api.internal.ServiceId;
 import carousel.api.internal.ServiceOffer;
 import carousel.api.internal.ServiceOffer.Caveat;
 import carousel.api.internal.StopImpact;
-import carousel.api.node.NodeNames;
+import carousel.api.internal.diagnosis.Problem;
 import carousel.common.quorum.RemainingQuorum;
 import java.util.ArrayList;
 import java.util.HashSet;

@@ -1,9 +1,9 @@
 package carousel.engine.internal.health;
 
-import static carousel.api.diagnosis.Problem.Severity.CRITICAL;
-import static carousel.api.diagnosis.Problem.Severity.WARNING;
+import static carousel.api.internal.diagnosis.Problem.Severity.CRITICAL;
+import static carousel.api.internal.diagnosis.Problem.Severity.WARNING;
 
-import carousel.api.diagnosis.Problem;
+import carousel.api.internal.diagnosis.Problem;
 import carousel.engine.internal.health.NodeServices.BundleState;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,8 +1,8 @@
 package carousel.engine.internal.health;
 
-import carousel.api.diagnosis.Problem;
+import carousel.api.internal.NodeNames;
+import carousel.api.internal.diagnosis.Problem;
 import carousel.api.knet.LinkStatus;
-import carousel.api.node.NodeNames;
 import carousel.api.node.NodeStatus;
 import carousel.api.totem.RingState;
 import java.util.ArrayList;

@@ -1,8 +1,8 @@
 package carousel.engine.internal.health;
 
-import carousel.api.diagnosis.Problem;
-import carousel.api.diagnosis.Problem.Severity;
-import carousel.api.node.NodeNames;
+import carousel.api.internal.NodeNames;
+import carousel.api.internal.diagnosis.Problem;
+import carousel.api.internal.diagnosis.Problem.Severity;
 import carousel.text.value.Booleans;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;

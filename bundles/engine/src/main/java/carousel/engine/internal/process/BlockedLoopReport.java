@@ -36,6 +36,11 @@ final class BlockedLoopReport {
         }
     }
 
+    /** Returns whether the last probe has not run yet. */
+    boolean isProbing() {
+        return isProbing;
+    }
+
     /** Logs the loop's stack if the last probe has not run. */
     void check() {
         Thread blocked = thread;

@@ -1,8 +1,8 @@
 package carousel.engine.internal.process;
 
-import carousel.api.diagnosis.Problem;
-import carousel.api.diagnosis.ProblemSource;
 import carousel.api.internal.CertificateValidity;
+import carousel.api.internal.ServiceReport;
+import carousel.api.internal.diagnosis.Problem;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,8 +23,8 @@ import org.osgi.service.component.annotations.ReferencePolicy;
  * description. Its property {@code carousel.certificates} holds the advice for their renewal. The metrics read the same services.
  * These use only the JDK's types, because the launcher has one.
  */
-@Component(configurationPolicy = ConfigurationPolicy.IGNORE, service = ProblemSource.class, immediate = true)
-public final class CertificateProblems implements ProblemSource {
+@Component(configurationPolicy = ConfigurationPolicy.IGNORE, service = ServiceReport.Source.class, immediate = true)
+public final class CertificateProblems implements ServiceReport.Source {
     private static final String ADVICE = "carousel.certificates";
 
     @Reference(service = Supplier.class, target = "(" + ADVICE + "=*)", policy = ReferencePolicy.DYNAMIC)
@@ -33,7 +33,7 @@ public final class CertificateProblems implements ProblemSource {
             sources = List.of();
 
     @Override
-    public CompletionStage<List<Problem>> problems() {
+    public CompletableFuture<ServiceReport> report(ServiceReport.Query query) {
         CompletionStage<List<Problem>> all = CompletableFuture.completedFuture(new ArrayList<>());
         for (var source : sources) {
             String advice = String.valueOf(source.getKey().get(ADVICE));
@@ -42,7 +42,7 @@ public final class CertificateProblems implements ProblemSource {
                 return problems;
             });
         }
-        return all;
+        return all.toCompletableFuture().thenApply(ServiceReport::of);
     }
 
     static List<Problem> of(Map<String, Map.Entry<Instant, Instant>> expiries, String advice, Instant now) {

@@ -1,7 +1,7 @@
 package carousel.engine.internal.process;
 
-import carousel.api.diagnosis.Problem;
-import carousel.api.diagnosis.Problem.Severity;
+import carousel.api.internal.diagnosis.Problem;
+import carousel.api.internal.diagnosis.Problem.Severity;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -1,8 +1,8 @@
 package carousel.engine.internal.process;
 
-import carousel.api.diagnosis.Problem;
-import carousel.api.diagnosis.ProblemSource;
+import carousel.api.internal.ServiceReport;
 import carousel.api.internal.SubsystemLog;
+import carousel.api.internal.diagnosis.Problem;
 import carousel.api.loop.EventLoop;
 import carousel.api.process.DaemonThreads;
 import carousel.api.process.ThreadPools;
@@ -12,7 +12,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -34,10 +33,14 @@ import org.slf4j.Logger;
  * Looks for {@link HostProblems} periodically and on request, on a thread that may wait for the disk. The same thread
  * notices a blocked event loop.
  */
-@Component(configurationPolicy = ConfigurationPolicy.IGNORE, service = ProblemSource.class, immediate = true)
-public final class HostWatch implements ProblemSource {
+@Component(configurationPolicy = ConfigurationPolicy.IGNORE, service = ServiceReport.Source.class, immediate = true)
+public final class HostWatch implements ServiceReport.Source {
     private static final Logger LOG = SubsystemLog.of("MAIN");
-    private static final long INTERVAL_SECONDS = 10;
+    private static final long INTERVAL_MILLIS = 10_000;
+
+    /** A periodic check and a sample of the problems that are this close share one result. */
+    private static final long RECENT_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
+
     private static final long BLOCKED_LOOP_SECONDS = 3;
     private static final long DISK_TIMEOUT_MILLIS = 500;
 
@@ -47,6 +50,7 @@ public final class HostWatch implements ProblemSource {
     private final BundleContext context;
     private final Map<EventLoop, BlockedLoopReport> loops = new ConcurrentHashMap<>();
     private volatile List<Problem> latest = List.of();
+    private volatile long checkedNanos = System.nanoTime() - RECENT_NANOS;
 
     /**
      * @param replacedFiles the launcher's service; null in an embedded node and in Karaf
@@ -67,11 +71,24 @@ public final class HostWatch implements ProblemSource {
                 DaemonThreads::failedStarts,
                 System::nanoTime,
                 LOG::warn);
-        Runnable check = Futures.loggingFailure(LOG, "Checking the host", () -> {
-            loops.values().forEach(this::probe);
-            check();
-        });
-        Futures.ignore(thread.scheduleWithFixedDelay(check, INTERVAL_SECONDS, INTERVAL_SECONDS, TimeUnit.SECONDS));
+        scheduleTick(INTERVAL_MILLIS);
+    }
+
+    private void scheduleTick(long delayMillis) {
+        Futures.ignore(thread.schedule(
+                Futures.loggingFailure(LOG, "Checking the host", this::tick), delayMillis, TimeUnit.MILLISECONDS));
+    }
+
+    private void tick() {
+        // The node samples its problems at the same instants, so that one wake-up and one check serve both.
+        scheduleTick(INTERVAL_MILLIS - System.currentTimeMillis() % INTERVAL_MILLIS);
+        loops.values().forEach(BlockedLoopReport::probe);
+        try {
+            checkUnlessRecent();
+        } finally {
+            // A loop that works has usually run its probe by now, and then needs no further wake-up.
+            loops.values().stream().filter(BlockedLoopReport::isProbing).forEach(this::checkLater);
+        }
     }
 
     @Reference(cardinality = ReferenceCardinality.OPTIONAL, policy = ReferencePolicy.DYNAMIC)
@@ -83,8 +100,7 @@ public final class HostWatch implements ProblemSource {
         loops.remove(loop);
     }
 
-    private void probe(BlockedLoopReport report) {
-        report.probe();
+    private void checkLater(BlockedLoopReport report) {
         Runnable check = Futures.loggingFailure(LOG, "Checking the event loop", report::check);
         Futures.ignore(thread.schedule(check, BLOCKED_LOOP_SECONDS, TimeUnit.SECONDS));
     }
@@ -104,13 +120,27 @@ public final class HostWatch implements ProblemSource {
     }
 
     private List<Problem> check() {
+        long beginNanos = System.nanoTime();
         latest = host.check();
+        checkedNanos = beginNanos;
         return latest;
     }
 
+    private boolean isRecent() {
+        return System.nanoTime() - checkedNanos < RECENT_NANOS;
+    }
+
+    private List<Problem> checkUnlessRecent() {
+        return isRecent() ? latest : check();
+    }
+
     @Override
-    public CompletionStage<List<Problem>> problems() {
-        return CompletableFuture.supplyAsync(this::check, thread)
-                .completeOnTimeout(latest, DISK_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
+    public CompletableFuture<ServiceReport> report(ServiceReport.Query query) {
+        if (!query.needsOffers() && isRecent()) {
+            return CompletableFuture.completedFuture(ServiceReport.of(latest));
+        }
+        return CompletableFuture.supplyAsync(query.needsOffers() ? this::check : this::checkUnlessRecent, thread)
+                .completeOnTimeout(latest, DISK_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)
+                .thenApply(ServiceReport::of);
     }
 }

@@ -3,7 +3,7 @@ package carousel.engine.internal.process;
 import carousel.api.config.ConfigurationException;
 import carousel.api.config.ConfigurationProblem;
 import carousel.api.internal.SubsystemLog;
-import carousel.api.log.Priority;
+import carousel.api.internal.log.Priority;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;

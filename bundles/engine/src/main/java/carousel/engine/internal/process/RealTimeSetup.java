@@ -3,10 +3,10 @@ package carousel.engine.internal.process;
 import carousel.api.config.SystemConfiguration;
 import carousel.api.config.SystemConfiguration.MoveToRootCgroup;
 import carousel.api.internal.SubsystemLog;
+import carousel.api.internal.os.ProcessControl;
+import carousel.api.internal.os.ProcessControl.MemoryLimitException;
+import carousel.api.internal.os.ProcessControl.SchedulingRefusedException;
 import carousel.api.loop.EventLoop;
-import carousel.api.os.ProcessControl;
-import carousel.api.os.ProcessControl.MemoryLimitException;
-import carousel.api.os.ProcessControl.SchedulingRefusedException;
 import java.io.IOException;
 import org.slf4j.Logger;
 

@@ -1,6 +1,7 @@
 package carousel.engine.internal.process;
 
 import carousel.api.internal.SubsystemLog;
+import carousel.api.internal.knet.HeartbeatUser;
 import carousel.api.loop.EventLoop;
 import carousel.api.loop.LoopTimer;
 import carousel.api.service.NodeStatistics;
@@ -60,7 +61,18 @@ public final class SchedulingMonitor {
     public void start() {
         lastNanos = loop.nanoTime();
         pauseMillis = toleratedPauseMillis.getAsLong();
-        timer.start(pauseMillis * NANOS_PER_MILLISECOND / CHECKS_PER_PAUSE);
+        timer.start(periodNanos());
+    }
+
+    /** Checks early if the timer is due before the next heartbeat, which saves an idle node a wake-up. */
+    public void afterHeartbeat() {
+        if (timer.isRunning() && loop.nanoTime() + HeartbeatUser.HEARTBEAT_NANOS - lastNanos >= periodNanos()) {
+            check();
+        }
+    }
+
+    private long periodNanos() {
+        return pauseMillis * NANOS_PER_MILLISECOND / CHECKS_PER_PAUSE;
     }
 
     public void stop() {

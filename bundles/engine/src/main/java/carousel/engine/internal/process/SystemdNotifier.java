@@ -1,8 +1,8 @@
 package carousel.engine.internal.process;
 
 import carousel.api.internal.SubsystemLog;
-import carousel.api.os.LocalDatagrams;
-import carousel.api.os.LocalDatagrams.LocalDatagramSocket;
+import carousel.api.internal.os.LocalDatagrams;
+import carousel.api.internal.os.LocalDatagrams.LocalDatagramSocket;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.atomic.AtomicInteger;

@@ -1,6 +1,6 @@
 package carousel.engine.internal.reload;
 
-import carousel.api.totem.FailoverSettings;
+import carousel.api.internal.totem.FailoverSettings;
 import carousel.text.value.Key;
 import carousel.text.value.KeyTable;
 

@@ -2,12 +2,12 @@ package carousel.engine.internal.reload;
 
 import carousel.api.cmap.CmapValue;
 import carousel.api.config.ClusterConfiguration;
-import carousel.api.config.FailureDetection;
 import carousel.api.config.InterfaceConfiguration;
 import carousel.api.config.NodeConfiguration;
 import carousel.api.config.QuorumConfiguration;
-import carousel.api.knet.ConnectivitySettings;
-import carousel.api.totem.FailoverSettings;
+import carousel.api.internal.config.FailureDetection;
+import carousel.api.internal.knet.ConnectivitySettings;
+import carousel.api.internal.totem.FailoverSettings;
 import java.util.Collection;
 import java.util.Map;
 import java.util.TreeMap;

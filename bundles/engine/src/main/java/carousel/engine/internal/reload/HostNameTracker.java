@@ -1,13 +1,13 @@
 package carousel.engine.internal.reload;
 
-import carousel.api.config.AddressText;
 import carousel.api.config.ClusterConfiguration;
 import carousel.api.config.ConfigurationException;
 import carousel.api.config.NodeConfiguration;
 import carousel.api.config.ReloadPlan;
 import carousel.api.internal.SubsystemLog;
+import carousel.api.internal.config.AddressText;
+import carousel.api.internal.log.Priority;
 import carousel.api.knet.LinkStatus;
-import carousel.api.log.Priority;
 import carousel.api.loop.EventLoop;
 import carousel.api.loop.LoopTimer;
 import carousel.api.service.ClusterService;

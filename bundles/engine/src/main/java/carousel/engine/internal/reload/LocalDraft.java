@@ -1,12 +1,12 @@
 package carousel.engine.internal.reload;
 
 import carousel.api.config.ClusterConfiguration;
-import carousel.api.config.ConfigurationDraft;
 import carousel.api.config.ConfigurationException;
 import carousel.api.config.ConfigurationProblem;
 import carousel.api.config.ReloadPlan;
 import carousel.api.crypto.CryptoSettings;
-import carousel.api.node.ExitStatus;
+import carousel.api.internal.ExitStatus;
+import carousel.api.internal.config.ConfigurationDraft;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;

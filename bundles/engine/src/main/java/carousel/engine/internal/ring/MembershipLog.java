@@ -1,7 +1,7 @@
 package carousel.engine.internal.ring;
 
 import carousel.api.internal.SubsystemLog;
-import carousel.api.log.Priority;
+import carousel.api.internal.log.Priority;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;

@@ -1,7 +1,5 @@
 package carousel.engine.internal.ring;
 
-import carousel.api.config.ClusterConfiguration;
-import carousel.api.config.FailureDetection;
 import carousel.api.internal.OpenPromises;
 import carousel.api.internal.PromiseStore;
 import carousel.api.internal.SubsystemLog;
@@ -19,8 +17,6 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.util.HashMap;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
@@ -84,7 +80,6 @@ public final class RingIdFile implements PromiseStore, AutoCloseable {
     private volatile @Nullable Long newest;
 
     private volatile @Nullable OpenPromises promisesAtStop;
-    private volatile Optional<OpenPromises> assumedPromises = Optional.empty();
 
     public RingIdFile(Path stateDirectory, int nodeId) {
         this(stateDirectory, nodeId, CLOSE_TIMEOUT_SECONDS, STORE_WAIT_MILLIS, newWriter());
@@ -165,25 +160,7 @@ public final class RingIdFile implements PromiseStore, AutoCloseable {
 
     @Override
     public Optional<OpenPromises> loadPromises() {
-        Optional<OpenPromises> stored = promisesFile.take(durable, Uptime.now());
-        return stored.isPresent() ? stored : assumedPromises;
-    }
-
-    /** Lets a node that has lost the lease in an upgrade keep every promise that it can have made (protocol rule O-19). */
-    public void assumeUnstoredPromises(ClusterConfiguration configuration) {
-        if (FailureDetection.of(configuration) != FailureDetection.COROSYNC
-                || configuration.keys().containsKey(FailureDetection.KEY)
-                || !configuration.keys().getOrDefault("totem.transport", "knet").equals("knet")) {
-            return;
-        }
-        // A lease exceeds the eviction time by at most a quarter of the base token and 320 ms, and is 9/11 of a
-        // promise.
-        long leaseMillis = FailureDetection.TOLERANT.evictionMillis(configuration)
-                + FailureDetection.baseTokenMillis(configuration) / 4
-                + 320;
-        Map<Integer, Long> forAnyRing = new HashMap<>();
-        configuration.nodes().forEach(node -> forAnyRing.put(node.nodeId(), -1L));
-        assumedPromises = Optional.of(new OpenPromises(leaseMillis * 11 / 9 + 1, forAnyRing));
+        return promisesFile.take(durable, Uptime.now());
     }
 
     private void await(Future<?> written) throws IOException {

@@ -3,20 +3,20 @@ package carousel.engine.internal.ring;
 import carousel.api.CorosyncException;
 import carousel.api.CorosyncStatus;
 import carousel.api.config.ClusterConfiguration;
+import carousel.api.internal.NodeNames;
 import carousel.api.internal.SubsystemLog;
-import carousel.api.knet.Connectivity;
-import carousel.api.knet.Knet;
-import carousel.api.knet.KnetFactory;
-import carousel.api.knet.KnetListener;
+import carousel.api.internal.knet.Connectivity;
+import carousel.api.internal.knet.Knet;
+import carousel.api.internal.knet.KnetFactory;
+import carousel.api.internal.knet.KnetListener;
+import carousel.api.internal.log.Priority;
+import carousel.api.internal.totem.RingStore;
+import carousel.api.internal.totem.Totem;
+import carousel.api.internal.totem.TotemFactory;
+import carousel.api.internal.totem.TotemListener;
+import carousel.api.internal.totem.TotemNetwork;
 import carousel.api.knet.LinkStatus;
-import carousel.api.log.Priority;
 import carousel.api.loop.EventLoop;
-import carousel.api.node.NodeNames;
-import carousel.api.totem.RingStore;
-import carousel.api.totem.Totem;
-import carousel.api.totem.TotemFactory;
-import carousel.api.totem.TotemListener;
-import carousel.api.totem.TotemNetwork;
 import java.nio.ByteBuffer;
 import java.util.List;
 import org.slf4j.Logger;
@@ -35,11 +35,13 @@ public final class RingOverLinks implements KnetListener, TotemNetwork {
     private final Knet knet;
     private final Totem totem;
     private final MembershipTrace trace;
+    private final Runnable afterHeartbeat;
 
     /**
      * Creates the link manager and the ring member, without starting them.
      *
      * @param listener receives the ring's messages and membership changes
+     * @param afterHeartbeat runs after each heartbeat of the links
      */
     public RingOverLinks(
             ClusterConfiguration configuration,
@@ -47,7 +49,9 @@ public final class RingOverLinks implements KnetListener, TotemNetwork {
             KnetFactory knetFactory,
             TotemFactory totemFactory,
             RingStore ringStore,
-            TotemListener listener) {
+            TotemListener listener,
+            Runnable afterHeartbeat) {
+        this.afterHeartbeat = afterHeartbeat;
         nodeId = configuration.local().nodeId();
         trace = new MembershipTrace(loop);
         LOG.info(Priority.NOTICE, "Initializing transport (Kronosnet).");
@@ -142,6 +146,12 @@ public final class RingOverLinks implements KnetListener, TotemNetwork {
     @Override
     public void connectivityChanged() {
         totem.connectivityChanged();
+    }
+
+    @Override
+    public void afterHeartbeat() {
+        totem.afterHeartbeat();
+        afterHeartbeat.run();
     }
 
     public void releaseQuarantine(int quarantinedNodeId, NodeNames names) {

@@ -1,29 +1,25 @@
 package carousel.engine.internal.service;
 
-import carousel.api.config.ClusterConfiguration;
-import carousel.api.diagnosis.Problem;
 import carousel.api.internal.ServiceAttachments.Attachment;
 import carousel.api.internal.ServiceAttachments.State;
 import carousel.api.internal.SubsystemLog;
-import carousel.api.log.Priority;
+import carousel.api.internal.diagnosis.Problem;
+import carousel.api.internal.log.Priority;
+import carousel.api.internal.service.GroupService;
+import carousel.api.internal.service.LocalService;
+import carousel.api.internal.service.NodeFailureListener;
+import carousel.api.internal.totem.MessageGroup;
 import carousel.api.process.ThreadStartException;
-import carousel.api.service.BuiltInServiceIds;
 import carousel.api.service.ClusterService;
-import carousel.api.service.GroupService;
-import carousel.api.service.LocalService;
-import carousel.api.service.NodeFailureListener;
 import carousel.api.service.RequestHeader;
 import carousel.api.service.ServiceContext;
 import carousel.api.service.ServiceTraffic;
-import carousel.api.totem.MessageGroup;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
@@ -55,7 +51,6 @@ public final class ServiceTable {
     /** The services and their counters indexed by id, for a fast lookup per message. */
     private final @Nullable Attached[] attached = new @Nullable Attached[RequestHeader.MAX_SERVICE_ID + 1];
 
-    private Set<String> reportedConflicts = Set.of();
     private long dropped;
 
     /**
@@ -79,18 +74,6 @@ public final class ServiceTable {
         services.forEach(
                 (slot, service) -> names.put(names.containsKey(service.id()) ? slot : service.id(), service.name()));
         return names;
-    }
-
-    /** Warns, once per conflict, about each service that uses the id of a configured built-in service. */
-    public void reportIdConflicts(ClusterConfiguration configuration) {
-        Set<String> conflicts = new HashSet<>();
-        services.headMap(FIRST_LOCAL_SLOT).forEach((id, service) -> {
-            if (services.containsKey(FIRST_LOCAL_SLOT + id)) {
-                BuiltInServiceIds.conflict(service.name(), id, configuration).ifPresent(conflicts::add);
-            }
-        });
-        conflicts.stream().filter(text -> !reportedConflicts.contains(text)).forEach(LOG::warn);
-        reportedConflicts = conflicts;
     }
 
     /** Runs a step that attaches a service. If the service throws, it records the error and returns false. */

@@ -1,14 +1,14 @@
 package carousel.engine.internal.service;
 
+import carousel.api.internal.NodeNames;
 import carousel.api.internal.SubsystemLog;
+import carousel.api.internal.totem.MessageGroup;
+import carousel.api.internal.totem.Totem;
 import carousel.api.loop.EventLoop;
 import carousel.api.loop.LoopTimer;
-import carousel.api.node.NodeNames;
 import carousel.api.service.ClusterService;
 import carousel.api.service.RequestHeader;
-import carousel.api.totem.MessageGroup;
 import carousel.api.totem.RingId;
-import carousel.api.totem.Totem;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;

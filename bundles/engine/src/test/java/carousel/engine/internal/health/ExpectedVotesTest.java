@@ -3,7 +3,7 @@ package carousel.engine.internal.health;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import carousel.api.config.QuorumConfiguration;
-import carousel.api.diagnosis.Problem;
+import carousel.api.internal.diagnosis.Problem;
 import carousel.api.quorum.NodeVotes;
 import carousel.api.quorum.NodeVotes.DeviceFlags;
 import carousel.api.quorum.VotequorumInfo;

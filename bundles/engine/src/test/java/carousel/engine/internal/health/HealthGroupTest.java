@@ -5,16 +5,19 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import carousel.api.cpg.GroupMember;
-import carousel.api.diagnosis.Problem;
-import carousel.api.diagnosis.Problem.Severity;
-import carousel.api.node.NodeNames;
+import carousel.api.cpg.CpgSession;
+import carousel.api.internal.NodeNames;
+import carousel.api.internal.cpg.InternalGroupListener;
+import carousel.api.internal.diagnosis.Problem;
+import carousel.api.internal.diagnosis.Problem.Severity;
+import carousel.common.wire.Decoder;
 import carousel.common.wire.Encoder;
 import carousel.itest.doubles.Seeds;
 import carousel.itest.doubles.SimulatedGroup;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
@@ -41,7 +44,7 @@ class HealthGroupTest {
         List<HealthGroup> all = new ArrayList<>();
         for (int id = 1; id <= members; id++) {
             int nodeId = id;
-            HealthGroup member = new HealthGroup(() -> stateOf(nodeId), (task, delayNanos) -> rejoins.add(task), 0);
+            HealthGroup member = new HealthGroup(() -> stateOf(nodeId), (task, delayNanos) -> rejoins.add(task));
             member.join(group.cpg(id));
             all.add(member);
         }
@@ -117,22 +120,69 @@ class HealthGroupTest {
         assertTrue(problems.get(1).message().length() < 2 * NodeHealth.MAX_TEXT_LENGTH);
     }
 
+    /** Joins node 3 as a node of 0.8.0, which responds to each query of its format with these bytes. */
+    private CpgSession joinPreviousRelease(byte[] report, List<ByteBuffer> responses) {
+        InternalGroupListener listener = (sender, message) -> {
+            Decoder in = new Decoder(message);
+            int type = in.getUnsignedByte();
+            int askerId = in.getInt();
+            long number = in.getLong();
+            if (type == 1 && sender.nodeId() != 3) {
+                Encoder response = new Encoder().putByte(2).putInt(sender.nodeId());
+                var _ = group.sessions(3)
+                        .get(0)
+                        .multicast(response.putLong(number).putRaw(report).toBuffer());
+            } else if (type == 2 && askerId == 3 && number == 77) {
+                responses.add(in.rest());
+            }
+        };
+        CpgSession session = group.cpg(3).join("carousel.health", listener);
+        group.settle();
+        return session;
+    }
+
+    private static byte[] encode(NodeHealth health) {
+        Encoder out = new Encoder();
+        health.writeTo(out);
+        return out.toArray();
+    }
+
+    @Test
+    void exchangesReportsWithThePreviousRelease() {
+        HealthGroup asker = start(2);
+        List<ByteBuffer> responses = new ArrayList<>();
+        CpgSession previous = joinPreviousRelease(encode(own(List.of(FAILED))), responses);
+        List<Integer> senders = new ArrayList<>();
+        group.onSend((sender, _) -> senders.add(sender.nodeId()));
+        assertEquals("c (id 3): Failed.", ask(asker).get(0).message());
+        assertEquals(List.of(1, 1, 2, 3), senders.stream().sorted().toList(), "each node responds once");
+
+        var _ = previous.multicast(
+                new Encoder().putByte(1).putInt(3).putLong(77).toBuffer());
+        group.settle();
+        assertEquals(Collections.nCopies(2, ByteBuffer.wrap(encode(HEALTHY))), responses);
+    }
+
     @Test
     void aTruncatedResponseDoesNotCountAsHealth() {
-        states.put(2, new CompletableFuture<>());
-        HealthGroup asker = start(3);
-        Encoder response = new Encoder().putByte(2).putInt(1).putLong(1);
-        own(List.of(FAILED)).writeTo(response);
-        GroupMember sender = group.sessions(2).get(0).self();
-        try (HealthGroup.Query query = asker.ask()) {
-            group.settle();
-            for (int length = 0; length < response.size(); length++) {
-                asker.delivered(sender, ByteBuffer.wrap(response.toArray(), 0, length));
-            }
-            assertEquals(List.of("WARNING no_report"), summary(merge(query)));
-            asker.delivered(sender, response.toBuffer());
-            assertEquals(List.of("CRITICAL application_down db"), summary(merge(query)));
+        byte[] report = encode(own(List.of(FAILED)));
+        for (int length = 0; length < report.length; length++) {
+            group = new SimulatedGroup(length, 3);
+            HealthGroup asker = start(2);
+            var _ = joinPreviousRelease(Arrays.copyOf(report, length), new ArrayList<>());
+            assertEquals(List.of("WARNING no_report"), summary(ask(asker)), length + " bytes");
         }
+    }
+
+    @Test
+    void tellsANodeThatLeftTheGroupFromTheLossOfItsOwnSession() {
+        HealthGroup asker = start(3);
+        group.kill(3);
+        group.settle();
+        group.endSessions(1, "it fell behind");
+        group.settle();
+        assertTrue(asker.hasLeftOnlyTheGroup(3, List.of()));
+        assertFalse(asker.hasLeftOnlyTheGroup(2, List.of()));
     }
 
     /** The invariant: while a member of the ring has a problem, the list names that member, whenever it is read. */

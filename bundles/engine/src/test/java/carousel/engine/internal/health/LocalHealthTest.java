@@ -3,22 +3,26 @@ package carousel.engine.internal.health;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import carousel.api.config.QuorumConfiguration;
-import carousel.api.diagnosis.Problem;
-import carousel.api.diagnosis.ProblemSource;
+import carousel.api.internal.NodeNames;
 import carousel.api.internal.ServiceId;
 import carousel.api.internal.ServiceOffer;
 import carousel.api.internal.ServiceReport;
-import carousel.api.node.NodeNames;
+import carousel.api.internal.diagnosis.Problem;
+import carousel.api.internal.maintenance.MaintenanceState;
+import carousel.api.satellite.Satellites;
+import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 
 class LocalHealthTest implements NodeServices {
@@ -42,13 +46,25 @@ class LocalHealthTest implements NodeServices {
         return bundles.getOrDefault(symbolicName, BundleState.ABSENT);
     }
 
-    private void register(String bundle, ProblemSource source) {
+    private void register(String bundle, Supplier<CompletableFuture<List<Problem>>> problems) {
+        ServiceReport.Source source = _ -> problems.get().thenApply(ServiceReport::of);
         services.add(new Found<>(source, bundle));
+    }
+
+    /** Makes a bundle a provider of services. */
+    private void registerSatellites(String bundle) {
+        Object satellites = Proxy.newProxyInstance(
+                getClass().getClassLoader(), new Class<?>[] {Satellites.class}, (_, method, _) -> {
+                    throw new AssertionError(method);
+                });
+        services.add(new Found<>(satellites, bundle));
     }
 
     private NodeHealth health() throws InterruptedException {
         ExpectedVotes votes = new ExpectedVotes(QuorumConfiguration.none(), List.of());
-        return health.collect(1, NodeNames.NONE, keys, Set.of(), votes, true).health();
+        return health.collect(
+                        new ServiceReport.Query(1, NodeNames.NONE, keys, MaintenanceState.NONE, true), votes, false)
+                .health();
     }
 
     private List<String> collect() throws InterruptedException {
@@ -67,9 +83,13 @@ class LocalHealthTest implements NodeServices {
         ServiceReport.Source responding = query -> CompletableFuture.completedFuture(
                 new ServiceReport(List.of(RESTART), List.of(), query.needsOffers() ? List.of(offer) : List.of()));
         services.add(new Found<>(responding, "responds"));
+        registerSatellites("responds");
         assertEquals(new NodeOffers(List.of(offer), true, false), health().offers());
         ServiceReport.Source hanging = query -> new CompletableFuture<>();
         services.add(new Found<>(hanging, "hangs"));
+        assertEquals(new NodeOffers(List.of(offer), true, false), health().offers(), "it makes no offers");
+
+        registerSatellites("hangs");
         assertEquals(new NodeOffers(List.of(offer), false, false), health().offers());
         assertEquals(List.of("WARNING bundle_unresponsive hangs", "WARNING restart_needed"), collect());
     }
@@ -122,5 +142,52 @@ class LocalHealthTest implements NodeServices {
         response.complete(List.of());
         assertEquals(List.of(), collect());
         assertEquals(2, calls.get());
+    }
+
+    private List<String> sample(LocalHealth sampler) throws InterruptedException {
+        ServiceReport.Query query = new ServiceReport.Query(1, NodeNames.NONE, keys, MaintenanceState.NONE, false);
+        return summary(sampler.collect(query, new ExpectedVotes(QuorumConfiguration.none(), List.of()), false)
+                .health()
+                .own());
+    }
+
+    @Test
+    void everySampleCallsEverySourceInOneTask() throws InterruptedException {
+        AtomicInteger tasks = new AtomicInteger();
+        LocalHealth sampler = new LocalHealth(
+                this,
+                task -> {
+                    tasks.incrementAndGet();
+                    task.run();
+                },
+                Duration.ZERO,
+                "0.9.0");
+        List<Problem> problems = new ArrayList<>();
+        register("healthy", () -> CompletableFuture.completedFuture(List.of()));
+        register("fails later", () -> CompletableFuture.completedFuture(problems));
+        assertEquals(List.of(), sample(sampler));
+
+        problems.add(RESTART);
+        assertEquals(List.of("WARNING restart_needed"), sample(sampler));
+        assertEquals(2, tasks.get());
+    }
+
+    @Test
+    void aSourceThatBlocksItsThreadDelaysNoLaterSource() throws InterruptedException {
+        CompletableFuture<List<Problem>> laterCall = new CompletableFuture<>();
+        register("blocks", () -> CompletableFuture.completedFuture(laterCall.join()));
+        register("later", () -> {
+            laterCall.complete(List.of());
+            return CompletableFuture.completedFuture(List.of(RESTART));
+        });
+        try (ExecutorService threads = Executors.newCachedThreadPool()) {
+            try {
+                assertEquals(
+                        List.of("WARNING restart_needed"),
+                        sample(new LocalHealth(this, threads, Duration.ofSeconds(30), "0.9.0")));
+            } finally {
+                laterCall.complete(List.of());
+            }
+        }
     }
 }

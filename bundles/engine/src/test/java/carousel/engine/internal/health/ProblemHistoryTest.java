@@ -1,13 +1,13 @@
 package carousel.engine.internal.health;
 
-import static carousel.api.diagnosis.Problem.Severity.CRITICAL;
-import static carousel.api.diagnosis.Problem.Severity.WARNING;
+import static carousel.api.internal.diagnosis.Problem.Severity.CRITICAL;
+import static carousel.api.internal.diagnosis.Problem.Severity.WARNING;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import carousel.api.diagnosis.Problem;
-import carousel.api.diagnosis.Problem.Severity;
+import carousel.api.internal.diagnosis.Problem;
+import carousel.api.internal.diagnosis.Problem.Severity;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;

@@ -4,14 +4,17 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import carousel.api.diagnosis.Diagnosis;
-import carousel.api.diagnosis.Problem;
-import carousel.api.internal.ClusterAssessment;
-import carousel.api.internal.ClusterAssessment.Operation;
+import carousel.api.internal.NodeNames;
+import carousel.api.internal.NodeSnapshot;
+import carousel.api.internal.NodeSnapshot.Operation;
 import carousel.api.internal.ServiceId;
 import carousel.api.internal.ServiceId.Kind;
 import carousel.api.internal.ServiceOffer;
 import carousel.api.internal.StopImpact;
+import carousel.api.internal.diagnosis.Diagnosis;
+import carousel.api.internal.diagnosis.Problem;
+import carousel.api.internal.maglev.BalancerStatus;
+import carousel.api.internal.maintenance.MaintenanceState;
 import carousel.api.knet.ConnectivityView;
 import carousel.api.knet.KnetStatistics;
 import carousel.api.knet.NodeReport;
@@ -20,9 +23,6 @@ import carousel.api.knet.PathState;
 import carousel.api.knet.PeerKind;
 import carousel.api.knet.PeerReport;
 import carousel.api.knet.Route;
-import carousel.api.maglev.BalancerStatus;
-import carousel.api.maintenance.MaintenanceState;
-import carousel.api.node.NodeNames;
 import carousel.api.node.NodeStatus;
 import carousel.api.totem.FailoverStatus;
 import carousel.api.totem.RingId;
@@ -31,6 +31,8 @@ import carousel.api.totem.RingStatus;
 import carousel.common.quorum.RemainingQuorum;
 import carousel.common.wire.Decoder;
 import carousel.common.wire.Encoder;
+import carousel.itest.doubles.KeyOnlyConfiguration;
+import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -61,6 +63,7 @@ class RedundancyTest {
     private List<Integer> members = ALL;
     private int neededVotes = 2;
     private boolean hasSatellites;
+    private boolean hasPacemaker;
 
     @BeforeEach
     void reportNoServices() {
@@ -73,7 +76,7 @@ class RedundancyTest {
                 "",
                 3,
                 "three",
-                new TreeMap<>(),
+                new TreeMap<>(NAMES.byId()),
                 ring,
                 isSynchronised,
                 new TreeMap<>(),
@@ -102,22 +105,32 @@ class RedundancyTest {
         report(id, reportOf(id).whileStopping());
     }
 
-    private ClusterAssessment assess() {
+    private NodeSnapshot assess() {
         Diagnosis diagnosis = new Diagnosis(3, NAMES.byId(), members, ConnectivityView.NONE, FailoverStatus.OFF);
-        LocalHealth.Snapshot own = new LocalHealth.Snapshot(List.of(), BalancerStatus.NONE, modes, reportOf(3));
-        return new Evidence(diagnosis, own, new HealthGroup.Responses(reports, Set.of()).expecting(members), true)
+        NodeSnapshot ring = new NodeSnapshot(
+                KeyOnlyConfiguration.of(Path.of("corosync.conf"), Map.of()),
+                status,
+                diagnosis,
+                null,
+                null,
+                List.of(),
+                null,
+                NodeSnapshot.Services.UNKNOWN);
+        LocalHealth.Result own = new LocalHealth.Result(List.of(), BalancerStatus.NONE, modes, reportOf(3));
+        return new Evidence(ring, own, new HealthGroup.Responses(reports, Set.of()).expecting(members), true)
                 .assess(
                         gone -> new RemainingQuorum(members.size() - gone.size() >= neededVotes, "Votes."),
                         hasSatellites,
-                        status);
+                        null,
+                        hasPacemaker);
     }
 
     private StopImpact predict(Operation operation, Integer... nodeIds) {
-        return assess().prediction().of(operation, Set.of(nodeIds));
+        return assess().impactOf(operation, Set.of(nodeIds));
     }
 
     private void assertResult(List<Integer> mayStop, String... kinds) {
-        ClusterAssessment assessment = assess();
+        NodeSnapshot assessment = assess();
         assertEquals(
                 mayStop,
                 Stream.of(1, 2, 3, 4)
@@ -125,16 +138,16 @@ class RedundancyTest {
                         .toList());
         assertEquals(
                 List.of(kinds),
-                assessment.report().problems().stream().map(Problem::kind).toList());
+                assessment.problems().stream().map(Problem::kind).toList());
     }
 
     private String advice() {
-        return assess().report().problems().get(0).advice();
+        return assess().problems().get(0).advice();
     }
 
     @Test
     void anyNodeMayStopWhileTheSpareIsReady() {
-        assertEquals(Integer.MAX_VALUE, assess().spareServers());
+        assertEquals(Integer.MAX_VALUE, assess().services().spareServers());
         offer(1, READY);
         offer(2, READY);
         assertResult(ALL);
@@ -142,8 +155,8 @@ class RedundancyTest {
                 new StopImpact(true, List.of(), List.of(DB), "Votes. Another node would take over singleton db."),
                 assess().impactOf(1));
         assertEquals(new StopImpact(true, List.of(), List.of(), "Votes."), assess().impactOf(2));
-        assertEquals(1, assess().spareServers());
-        assertEquals(Map.of(DB, List.of(2)), assess().successors());
+        assertEquals(1, assess().services().spareServers());
+        assertEquals(Map.of(DB, List.of(2)), assess().services().successors());
     }
 
     @Test
@@ -170,9 +183,10 @@ class RedundancyTest {
 
     @Test
     void answerUnderPacemakerSaysThatItCoversOnlyTheVotes() {
+        hasPacemaker = true;
         assertEquals(
                 "Votes. Pacemaker runs on this ring. This answer covers only the votes, not Pacemaker's resources.",
-                DetectionProblems.underPacemaker(assess()).impactOf(1).message());
+                assess().impactOf(1).message());
     }
 
     @Test
@@ -184,8 +198,8 @@ class RedundancyTest {
         assertEquals(
                 "The cluster would lose singleton db. two cannot take over: There is no program. Votes.",
                 assess().impactOf(1).message());
-        assertEquals(0, assess().spareServers());
-        assertEquals(Map.of(DB, List.of()), assess().successors());
+        assertEquals(0, assess().services().spareServers());
+        assertEquals(Map.of(DB, List.of()), assess().services().successors());
         offer(3, READY);
         assertResult(ALL);
     }
@@ -290,7 +304,7 @@ class RedundancyTest {
         status = status(RingState.OPERATIONAL, true, members);
         neededVotes = 1;
         assertFalse(assess().impactOf(1).isSafe());
-        assertTrue(assess().report().serviceProblems().isEmpty());
+        assertTrue(assess().services().problems().isEmpty());
     }
 
     @Test
@@ -301,7 +315,7 @@ class RedundancyTest {
         parent(2, 1001);
         parent(3, 1002);
         assertResult(ALL);
-        assertEquals(1, assess().spareServers());
+        assertEquals(1, assess().services().spareServers());
         parent(3, 1001, 1002);
         assertResult(List.of(2, 3), "no_redundancy");
     }

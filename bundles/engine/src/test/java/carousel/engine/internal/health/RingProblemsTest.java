@@ -2,7 +2,7 @@ package carousel.engine.internal.health;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import carousel.api.diagnosis.Problem;
+import carousel.api.internal.diagnosis.Problem;
 import carousel.api.knet.KnetStatistics;
 import carousel.api.knet.LinkStatistics;
 import carousel.api.knet.LinkStatus;

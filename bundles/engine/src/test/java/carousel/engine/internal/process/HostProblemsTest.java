@@ -2,7 +2,7 @@ package carousel.engine.internal.process;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import carousel.api.diagnosis.Problem;
+import carousel.api.internal.diagnosis.Problem;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -3,13 +3,15 @@ package carousel.engine.internal.process;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
+import carousel.api.internal.knet.HeartbeatUser;
 import carousel.api.service.SchedulingMiss;
-import carousel.itest.doubles.DirectLoop;
+import carousel.itest.doubles.ManualLoop;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 class SchedulingMonitorTest {
-    private final SchedulingMonitor watch = new SchedulingMonitor(new DirectLoop(), () -> 3000);
+    private final ManualLoop loop = new ManualLoop();
+    private final SchedulingMonitor watch = new SchedulingMonitor(loop, () -> 3000);
 
     @BeforeEach
     void start() {
@@ -28,6 +30,40 @@ class SchedulingMonitorTest {
     void ignoresNormalInterval() {
         assertNull(watch.warning(1_000_000_000L, 0));
         assertNull(watch.warning(2_400_000_000L, 0));
+    }
+
+    /** Runs heartbeats for a minute, each 1 ms late as on a real host, and returns how often a timer fired in between. */
+    private int ownWakeUpsAmongHeartbeats() {
+        int wakeUps = 0;
+        for (int heartbeat = 0; heartbeat < 300; heartbeat++) {
+            long dueNanos = loop.nanoTime() + HeartbeatUser.HEARTBEAT_NANOS + 1_000_000;
+            while (loop.expireNext(dueNanos - loop.nanoTime())) {
+                wakeUps++;
+            }
+            loop.advanceNanos(dueNanos - loop.nanoTime());
+            watch.afterHeartbeat();
+        }
+        return wakeUps;
+    }
+
+    @Test
+    void sharesTheHeartbeatsWakeUpsAndReportsAPauseOnce() {
+        assertEquals(0, ownWakeUpsAmongHeartbeats());
+        assertEquals(0, watch.misses().size());
+        loop.sleepMillis(2401);
+        watch.afterHeartbeat();
+        assertEquals(1, watch.misses().size());
+        loop.advanceMillis(5000);
+        assertEquals(1, watch.misses().size());
+    }
+
+    @Test
+    void aHeartbeatDoesNotRestartAStoppedMonitor() {
+        watch.stop();
+        loop.sleepMillis(5000);
+        watch.afterHeartbeat();
+        assertEquals(0, watch.misses().size());
+        assertEquals(0, loop.runningTimers());
     }
 
     @Test

@@ -2,7 +2,7 @@ package carousel.engine.internal.process;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import carousel.api.os.LocalDatagrams;
+import carousel.api.internal.os.LocalDatagrams;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;

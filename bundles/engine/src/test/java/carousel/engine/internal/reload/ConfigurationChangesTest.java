@@ -11,12 +11,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import carousel.api.CorosyncException;
 import carousel.api.cmap.CmapValue;
 import carousel.api.config.ClusterConfiguration;
-import carousel.api.config.ConfigurationDraft;
 import carousel.api.config.ConfigurationException;
 import carousel.api.config.ConfigurationProblem;
 import carousel.api.config.NodeConfiguration;
 import carousel.api.config.ReloadPlan;
 import carousel.api.crypto.CryptoSettings;
+import carousel.api.internal.config.ConfigurationDraft;
 import carousel.api.service.ClusterService;
 import carousel.api.service.PendingReload;
 import carousel.engine.internal.Configurations;
@@ -26,6 +26,7 @@ import carousel.itest.doubles.DirectLoop;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -253,7 +254,7 @@ class ConfigurationChangesTest implements ConfigurationChanges.Source, Configura
                 before.logging(),
                 Configurations.node(1, 2),
                 Configurations.node(2, 2),
-                new NodeConfiguration(6, third.name(), third.addresses()));
+                new NodeConfiguration(6, third.name(), third.addresses(), Collections.emptySortedMap()));
         draft.lookUp.complete(null);
         ConfigurationException error = assertThrows(ConfigurationException.class, changes::reload);
         assertEquals(

@@ -3,7 +3,7 @@ package carousel.engine.internal.reload;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import carousel.api.config.ClusterConfiguration;
-import carousel.api.totem.Totem;
+import carousel.api.internal.totem.Totem;
 import carousel.engine.internal.Configurations;
 import carousel.engine.internal.FakeKnet;
 import java.lang.reflect.Proxy;

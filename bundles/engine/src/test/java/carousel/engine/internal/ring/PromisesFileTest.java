@@ -3,10 +3,7 @@ package carousel.engine.internal.ring;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import carousel.api.config.ClusterConfiguration;
-import carousel.api.config.FailureDetection;
 import carousel.api.internal.OpenPromises;
-import carousel.engine.internal.Configurations;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -82,20 +79,6 @@ class PromisesFileTest {
             damaged[i] ^= 1;
             Files.write(file, damaged);
             assertEquals(Optional.empty(), start());
-        }
-    }
-
-    @Test
-    void upgradeThatEndsTheLeaseAssumesAPromiseToEveryNode(@TempDir Path upgraded) throws IOException {
-        ClusterConfiguration configuration = Configurations.threeNodes(upgraded);
-        try (RingIdFile store = new RingIdFile(upgraded, 1)) {
-            store.assumeUnstoredPromises(configuration);
-            store.load();
-
-            OpenPromises assumed = store.loadPromises().orElseThrow();
-
-            assertEquals(Map.of(1, -1L, 2, -1L, 3, -1L), assumed.lastRingByHolder());
-            assertTrue(assumed.remainingMillis() > FailureDetection.TOLERANT.evictionMillis(configuration) * 11 / 9);
         }
     }
 

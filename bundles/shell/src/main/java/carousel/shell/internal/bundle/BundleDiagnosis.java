@@ -1,6 +1,6 @@
 package carousel.shell.internal.bundle;
 
-import carousel.api.log.RecentLog;
+import carousel.api.internal.log.RecentLog;
 import carousel.shell.internal.command.Services;
 import carousel.text.Printable;
 import carousel.text.value.Booleans;

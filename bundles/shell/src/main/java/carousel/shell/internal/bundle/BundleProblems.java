@@ -1,7 +1,7 @@
 package carousel.shell.internal.bundle;
 
-import carousel.api.diagnosis.Problem;
-import carousel.api.diagnosis.ProblemSource;
+import carousel.api.internal.ServiceReport;
+import carousel.api.internal.diagnosis.Problem;
 import carousel.replacement.BundlePart;
 import carousel.replacement.BundleParts;
 import carousel.shell.internal.command.Services;
@@ -12,7 +12,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.Constants;
@@ -21,8 +20,8 @@ import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.ConfigurationPolicy;
 
 /** Reports the deployed bundles that have failed to start, are stopped, or wait for something. */
-@Component(configurationPolicy = ConfigurationPolicy.IGNORE, service = ProblemSource.class, immediate = true)
-public final class BundleProblems implements ProblemSource {
+@Component(configurationPolicy = ConfigurationPolicy.IGNORE, service = ServiceReport.Source.class, immediate = true)
+public final class BundleProblems implements ServiceReport.Source {
     /** An update stops the bundle and those that use it for a moment. */
     private static final long UPDATE_MILLIS = 3000;
 
@@ -41,7 +40,7 @@ public final class BundleProblems implements ProblemSource {
     }
 
     @Override
-    public synchronized CompletionStage<List<Problem>> problems() {
+    public synchronized CompletableFuture<ServiceReport> report(ServiceReport.Query query) {
         List<Bundle> deployed = bundles.all().stream()
                 .filter(bundle -> bundle.getLocation().matches("(file|cluster):.*"))
                 .filter(bundle -> !bundles.replacer().isChanging(bundle))
@@ -73,7 +72,7 @@ public final class BundleProblems implements ProblemSource {
             }
             errors = current;
         }
-        return CompletableFuture.completedFuture(problems);
+        return CompletableFuture.completedFuture(ServiceReport.of(problems));
     }
 
     /** An administrator may leave a bundle without settings on some nodes, so that alone is only a note. */

@@ -3,12 +3,14 @@ package carousel.shell.internal.bundle;
 import carousel.shell.internal.command.Builtin;
 import carousel.shell.internal.command.Invocation;
 import carousel.shell.internal.command.Services;
-import carousel.text.Json.JsonObject;
 import carousel.text.Printable;
 import carousel.text.TextTable;
 import carousel.text.command.CommandFailure;
+import carousel.text.json.Json;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -89,6 +91,8 @@ public record BundleQueries(Bundles bundles, Services services) {
             Examples:
               bundle:which carousel.shell carousel.api.cpg.Cpg""";
 
+    private record Origin(@Json.Name("class") String className, String loadedFrom) {}
+
     public List<Builtin> builtins() {
         return List.of(
                 new Builtin("bundle:list list", LIST, this::list),
@@ -106,7 +110,7 @@ public record BundleQueries(Bundles bundles, Services services) {
 
     private String list(Invocation call) throws CommandFailure {
         if (call.line().isJson()) {
-            return Bundles.jsonList(matching(call).stream().map(Bundles::json));
+            return Bundles.json(matching(call));
         }
         boolean showsLocation = call.line().has("-l");
         TextTable table = new TextTable("ID", "STATE", "LEVEL", "VERSION", showsLocation ? "LOCATION" : "NAME");
@@ -132,14 +136,12 @@ public record BundleQueries(Bundles bundles, Services services) {
             throw new CommandFailure("No bundle has \"" + Printable.of(call.operand(0)) + "\" in its name.");
         }
         arguments.addAll(call.operands());
-        return call.line().isJson()
-                ? Bundles.jsonList(found.stream().map(Bundles::json))
-                : call.delegate("felix:lb", arguments);
+        return call.line().isJson() ? Bundles.json(found) : call.delegate("felix:lb", arguments);
     }
 
     private String diagnose(Invocation call) throws CommandFailure {
         BundleDiagnosis diagnosis = new BundleDiagnosis(bundles, services);
-        List<JsonObject> objects = new ArrayList<>();
+        Map<Bundle, List<String>> found = new LinkedHashMap<>();
         List<String> lines = new ArrayList<>();
         List<String> onDemand = new ArrayList<>();
         for (Bundle bundle : bundles.select(call.operands())) {
@@ -147,7 +149,7 @@ public record BundleQueries(Bundles bundles, Services services) {
             if (problems.isEmpty() && call.operands().isEmpty()) {
                 continue;
             }
-            objects.add(Bundles.json(bundle).with("problems", problems));
+            found.put(bundle, problems);
             if (call.operands().isEmpty() && problems.equals(List.of(BundleDiagnosis.ON_DEMAND))) {
                 onDemand.add(Bundles.name(bundle));
             } else {
@@ -156,7 +158,7 @@ public record BundleQueries(Bundles bundles, Services services) {
             }
         }
         if (call.line().isJson()) {
-            return Bundles.jsonList(objects.stream());
+            return Bundles.json(List.copyOf(found.keySet()), "problems", found::get);
         }
         if (!onDemand.isEmpty()) {
             lines.add("Bundles that start on demand and are not running:\n  " + String.join("\n  ", onDemand));
@@ -167,8 +169,7 @@ public record BundleQueries(Bundles bundles, Services services) {
     private @Nullable Object headers(Invocation call) throws Exception {
         List<Bundle> selected = bundles.select(call.operands());
         return call.line().isJson()
-                ? Bundles.jsonList(selected.stream()
-                        .map(bundle -> Bundles.json(bundle).with("headers", JsonValues.of(bundle.getHeaders()))))
+                ? Bundles.json(selected, "headers", bundle -> JsonValues.of(bundle.getHeaders()))
                 : call.delegate("felix:headers", selected);
     }
 
@@ -178,12 +179,7 @@ public record BundleQueries(Bundles bundles, Services services) {
             Class<?> type = bundle.loadClass(call.operand(1));
             String source = Objects.toString(
                     FrameworkUtil.getBundle(type), Objects.toString(type.getClassLoader(), "boot class loader"));
-            return call.line().isJson()
-                    ? new JsonObject()
-                            .with("class", type.getName())
-                            .with("loaded_from", source)
-                            .text()
-                    : "Loaded from: " + source;
+            return call.line().isJson() ? Json.text(new Origin(type.getName(), source)) : "Loaded from: " + source;
         } catch (ClassNotFoundException | LinkageError e) {
             throw new CommandFailure(
                     Bundles.name(bundle) + " cannot load the class " + Printable.of(call.operand(1)) + ".");

@@ -3,16 +3,17 @@ package carousel.shell.internal.bundle;
 import carousel.replacement.BundleParts;
 import carousel.replacement.BundleReplacer;
 import carousel.shell.internal.command.Services;
-import carousel.text.Json.JsonObject;
 import carousel.text.Printable;
 import carousel.text.command.CommandFailure;
+import carousel.text.json.Json;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.stream.Stream;
+import java.util.function.Function;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.Constants;
@@ -26,6 +27,8 @@ public record Bundles(BundleContext context) {
     static final String SCR = "org.apache.felix.scr";
 
     private static final int MAX_SUGGESTIONS = 5;
+
+    private record Summary(long id, String name, String version, String state, int startLevel, String location) {}
 
     List<Bundle> all() {
         return List.of(context.getBundles());
@@ -129,17 +132,27 @@ public record Bundles(BundleContext context) {
         return name(bundle) + " " + bundle.getVersion() + " (" + bundle.getBundleId() + ")";
     }
 
-    static JsonObject json(Bundle bundle) {
-        return new JsonObject()
-                .with("id", bundle.getBundleId())
-                .with("name", name(bundle))
-                .with("version", bundle.getVersion())
-                .with("state", state(bundle).toLowerCase(Locale.ROOT))
-                .with("start_level", level(bundle))
-                .with("location", bundle.getLocation());
+    private static Summary summary(Bundle bundle) {
+        return new Summary(
+                bundle.getBundleId(),
+                name(bundle),
+                bundle.getVersion().toString(),
+                state(bundle).toLowerCase(Locale.ROOT),
+                level(bundle),
+                bundle.getLocation());
     }
 
-    static String jsonList(Stream<JsonObject> bundles) {
-        return new JsonObject().with("bundles", bundles.toList()).text();
+    static String json(List<Bundle> bundles) {
+        return Json.text(
+                Map.of("bundles", bundles.stream().map(Bundles::summary).toList()));
+    }
+
+    /** Formats the bundles with one more member each. */
+    static String json(List<Bundle> bundles, String member, Function<Bundle, Object> value) {
+        return Json.text(Map.of(
+                "bundles",
+                bundles.stream()
+                        .map(bundle -> Json.merge(summary(bundle), Map.of(member, value.apply(bundle))))
+                        .toList()));
     }
 }

@@ -3,11 +3,13 @@ package carousel.shell.internal.bundle;
 import carousel.shell.internal.command.Builtin;
 import carousel.shell.internal.command.Invocation;
 import carousel.shell.internal.command.Services;
-import carousel.text.Json.JsonObject;
 import carousel.text.Printable;
 import carousel.text.command.CommandFailure;
+import carousel.text.json.Json;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import org.osgi.service.component.runtime.ServiceComponentRuntime;
 
 /** Adds help, checks and JSON to the commands of Felix for Declarative Services. */
@@ -104,13 +106,12 @@ public record ComponentCommands(Bundles bundles, Services services) {
 
     private static String settings(Invocation call) throws Exception {
         String text = String.valueOf(call.delegate("scr:config", List.of()));
-        JsonObject settings = new JsonObject();
+        Map<String, String> settings = new LinkedHashMap<>();
         text.lines()
                 .map(line -> line.split(": +", 2))
                 .filter(parts -> parts.length == 2)
-                .forEach(
-                        parts -> settings.with(parts[0].toLowerCase(Locale.ROOT).replace(' ', '_'), parts[1].strip()));
-        return call.line().isJson() ? settings.text() : text;
+                .forEach(parts -> settings.put(parts[0].toLowerCase(Locale.ROOT).replace(' ', '_'), parts[1].strip()));
+        return call.line().isJson() ? Json.text(settings) : text;
     }
 
     private static Object query(Invocation call, String command, List<?> arguments, String member) throws Exception {
@@ -118,9 +119,7 @@ public record ComponentCommands(Bundles bundles, Services services) {
         if (result == null) {
             throw noComponent(call);
         }
-        return call.line().isJson()
-                ? new JsonObject().with(member, JsonValues.of(result)).text()
-                : result;
+        return call.line().isJson() ? Json.text(Map.of(member, JsonValues.of(result))) : result;
     }
 
     private String change(Invocation call, String command) throws Exception {

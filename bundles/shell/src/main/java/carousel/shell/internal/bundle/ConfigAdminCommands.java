@@ -2,7 +2,7 @@ package carousel.shell.internal.bundle;
 
 import carousel.shell.internal.command.Builtin;
 import carousel.shell.internal.command.Invocation;
-import carousel.text.Json.JsonObject;
+import carousel.text.json.Json;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -60,6 +60,8 @@ public final class ConfigAdminCommands {
             Examples:
               cm:createFactoryConfiguration com.example.pool '?'""";
 
+    private record ConfigurationJson(String pid, Object properties) {}
+
     private ConfigAdminCommands() {}
 
     public static List<Builtin> builtins() {
@@ -77,7 +79,7 @@ public final class ConfigAdminCommands {
                     .map(word -> word.equals("null") ? null : word)
                     .toList();
             Object configuration = Objects.requireNonNull(call.delegate(name, arguments));
-            return call.line().isJson() ? json(call, configuration).text() : configuration;
+            return call.line().isJson() ? Json.text(json(call, configuration)) : configuration;
         });
     }
 
@@ -88,20 +90,19 @@ public final class ConfigAdminCommands {
         if (!call.line().isJson()) {
             return result;
         }
-        List<JsonObject> objects = new ArrayList<>();
+        List<ConfigurationJson> objects = new ArrayList<>();
         if (result instanceof Object[] configurations) {
             for (Object configuration : configurations) {
                 objects.add(json(call, configuration));
             }
         }
-        return new JsonObject().with("configurations", objects).text();
+        return Json.text(Map.of("configurations", objects));
     }
 
     /** Uses reflection, so that this bundle does not depend on Config Admin. */
-    private static JsonObject json(Invocation call, Object configuration) throws Exception {
+    private static ConfigurationJson json(Invocation call, Object configuration) throws Exception {
         Object properties = Reflective.invoke(call.session(), configuration, "getProperties", List.of());
-        return new JsonObject()
-                .with("pid", Reflective.invoke(call.session(), configuration, "getPid", List.of()))
-                .with("properties", JsonValues.of(properties == null ? Map.of() : properties));
+        Object pid = Reflective.invoke(call.session(), configuration, "getPid", List.of());
+        return new ConfigurationJson(pid.toString(), JsonValues.of(properties == null ? Map.of() : properties));
     }
 }

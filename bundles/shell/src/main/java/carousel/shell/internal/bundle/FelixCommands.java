@@ -2,15 +2,16 @@ package carousel.shell.internal.bundle;
 
 import carousel.shell.internal.command.Builtin;
 import carousel.shell.internal.command.Invocation;
-import carousel.text.Json.JsonObject;
 import carousel.text.Printable;
 import carousel.text.command.CommandFailure;
 import carousel.text.command.CommandLine;
+import carousel.text.json.Json;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -87,6 +88,8 @@ public record FelixCommands(Bundles bundles) {
               ls /etc/corosync
               ls '*.jar'""";
 
+    private record CapabilityJson(String namespace, String provider, Object attributes) {}
+
     public List<Builtin> builtins() {
         return List.of(
                 new Builtin("felix:inspect inspect", INSPECT, this::inspect),
@@ -112,16 +115,15 @@ public record FelixCommands(Bundles bundles) {
         Predicate<String> namespaces = Pattern.compile(
                         Pattern.quote(call.operand(1)).replace("*", "\\E.*\\Q"))
                 .asMatchPredicate();
-        return Bundles.jsonList(selected.stream()
-                .map(bundle -> Bundles.json(bundle)
-                        .with(
-                                isProvided ? "capabilities" : "requirements",
-                                capabilities(bundle, isProvided, namespaces))));
+        return Bundles.json(
+                selected,
+                isProvided ? "capabilities" : "requirements",
+                bundle -> capabilities(bundle, isProvided, namespaces));
     }
 
     /** Returns the capabilities and services that a bundle provides, or those of other bundles that it uses. */
-    private static List<JsonObject> capabilities(Bundle bundle, boolean isProvided, Predicate<String> namespaces) {
-        List<JsonObject> found = new ArrayList<>();
+    private static List<CapabilityJson> capabilities(Bundle bundle, boolean isProvided, Predicate<String> namespaces) {
+        List<CapabilityJson> found = new ArrayList<>();
         BundleWiring wiring = bundle.adapt(BundleWiring.class);
         if (wiring != null) {
             Stream<BundleCapability> wired = isProvided
@@ -141,20 +143,18 @@ public record FelixCommands(Bundles bundles) {
         return found;
     }
 
-    private static JsonObject json(String namespace, @Nullable Bundle provider, Object attributes) {
-        return new JsonObject()
-                .with("namespace", namespace)
-                .with("provider", provider == null ? "" : Bundles.name(provider))
-                .with("attributes", JsonValues.of(attributes));
+    private static CapabilityJson json(String namespace, @Nullable Bundle provider, Object attributes) {
+        return new CapabilityJson(namespace, provider == null ? "" : Bundles.name(provider), JsonValues.of(attributes));
     }
 
     private @Nullable Object bundleLevel(Invocation call) throws CommandFailure, InterruptedException {
         CommandLine line = call.line();
         if (!line.has("-s") && !line.has("-i")) {
-            Stream<Bundle> selected = bundles.select(call.operands()).stream();
+            List<Bundle> selected = bundles.select(call.operands());
             return line.isJson()
-                    ? Bundles.jsonList(selected.map(Bundles::json))
-                    : selected.map(bundle -> bundle + " is level " + Bundles.level(bundle))
+                    ? Bundles.json(selected)
+                    : selected.stream()
+                            .map(bundle -> bundle + " is level " + Bundles.level(bundle))
                             .collect(Collectors.joining("\n"));
         }
         List<String> names = call.operands().subList(1, call.operands().size());
@@ -177,9 +177,7 @@ public record FelixCommands(Bundles bundles) {
     private @Nullable Object frameworkLevel(Invocation call) throws CommandFailure, InterruptedException {
         if (call.operands().isEmpty()) {
             int level = bundles.levels().getStartLevel();
-            return call.line().isJson()
-                    ? new JsonObject().with("start_level", level).text()
-                    : "Level is " + level;
+            return call.line().isJson() ? Json.text(Map.of("start_level", level)) : "Level is " + level;
         }
         int level = level(call);
         List<Bundle> stopped = bundles.all().stream()
@@ -204,8 +202,6 @@ public record FelixCommands(Bundles bundles) {
             throw new CommandFailure("No file matches " + Printable.of(pattern) + ".");
         }
         Arrays.sort(found);
-        return call.line().isJson()
-                ? new JsonObject().with("files", JsonValues.of(found)).text()
-                : found;
+        return call.line().isJson() ? Json.text(Map.of("files", JsonValues.of(found))) : found;
     }
 }

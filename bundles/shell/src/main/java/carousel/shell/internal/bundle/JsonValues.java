@@ -1,6 +1,5 @@
 package carousel.shell.internal.bundle;
 
-import carousel.text.Json.JsonObject;
 import java.lang.reflect.Array;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
@@ -18,16 +17,16 @@ import org.osgi.framework.FrameworkUtil;
 final class JsonValues {
     private JsonValues() {}
 
-    /** Returns a value that a {@link JsonObject} accepts. Null members and elements are omitted. */
+    /** Returns maps, lists and simple values. An object of any other class becomes a string. Null members and elements are omitted. */
     static Object of(Object value) {
         if (value instanceof DTO) {
             return of(fields(value));
         }
         if (value instanceof Map<?, ?> map) {
-            JsonObject object = new JsonObject();
+            Map<String, Object> object = new LinkedHashMap<>();
             map.forEach((key, member) -> {
                 if (member != null) {
-                    object.with(key.toString(), of(member));
+                    object.put(key.toString(), of(member));
                 }
             });
             return object;
@@ -40,9 +39,10 @@ final class JsonValues {
                     .mapToObj(i -> Array.get(value, i))
                     .toList());
         }
-        return value instanceof Collection<?> list
-                ? list.stream().filter(Objects::nonNull).map(JsonValues::of).toList()
-                : value;
+        if (value instanceof Collection<?> list) {
+            return list.stream().filter(Objects::nonNull).map(JsonValues::of).toList();
+        }
+        return value instanceof Number || value instanceof Boolean ? value : value.toString();
     }
 
     private static Map<String, Object> fields(Object dto) {

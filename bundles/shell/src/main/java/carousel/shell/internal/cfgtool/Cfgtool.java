@@ -6,11 +6,10 @@ import carousel.api.cfg.NodeLink;
 import carousel.api.cfg.NodeState;
 import carousel.api.cfg.ReloadResult;
 import carousel.api.cfg.ShutdownMode;
-import carousel.api.config.AddressText;
 import carousel.api.config.ConfigurationProblem;
+import carousel.api.internal.config.AddressText;
 import carousel.shell.internal.command.Responses;
 import carousel.shell.internal.command.Usage;
-import carousel.text.Json.JsonObject;
 import carousel.text.Printable;
 import carousel.text.command.CommandFailure;
 import carousel.text.command.ToolOutput;
@@ -41,14 +40,14 @@ final class Cfgtool {
         switch (options.action()) {
             case LINKS -> {
                 if (options.json()) {
-                    output.line(CfgtoolJson.links(states()).text());
+                    output.line(CfgtoolJson.links(states()));
                 } else {
                     links(options.brief());
                 }
             }
             case NODES -> {
                 if (options.json()) {
-                    output.line(CfgtoolJson.nodes(states()).text());
+                    output.line(CfgtoolJson.nodes(states()));
                 } else {
                     nodes();
                 }
@@ -175,7 +174,7 @@ final class Cfgtool {
                 Responses.RELOAD_TIMEOUT_SECONDS,
                 status -> "Could not reload configuration. Error CS_ERR_" + status.name());
         if (json) {
-            output.line(CfgtoolJson.reload(result).text());
+            output.line(CfgtoolJson.reload(result));
         }
         if (!result.isApplied()) {
             output.error("Could not reload configuration. Error CS_ERR_INVALID_PARAM");
@@ -204,13 +203,7 @@ final class Cfgtool {
                 .stream()
                 .map(AddressText::of)
                 .toList();
-        output.line(
-                json
-                        ? new JsonObject()
-                                .withNode("node_id", nodeId)
-                                .with("addresses", addresses)
-                                .text()
-                        : String.join(" ", addresses));
+        output.line(json ? CfgtoolJson.addresses(nodeId, addresses) : String.join(" ", addresses));
     }
 
     /** Requests a shutdown. Like corosync-cfgtool, exits with status 0 even if a client vetoes it. */

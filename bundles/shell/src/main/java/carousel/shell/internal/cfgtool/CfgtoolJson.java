@@ -1,74 +1,88 @@
 package carousel.shell.internal.cfgtool;
 
+import static java.lang.Integer.toUnsignedLong;
+
 import carousel.api.cfg.NodeLink;
 import carousel.api.cfg.NodeState;
 import carousel.api.cfg.ReloadResult;
 import carousel.api.config.ConfigurationProblem;
-import carousel.text.Json.JsonObject;
+import carousel.text.json.Json;
 import java.util.List;
 
 /** Formats the output of cfgtool as JSON. */
 final class CfgtoolJson {
+    private record Links(long nodeId, String transport, List<LocalLink> links) {}
+
+    private record LocalLink(int link, String transport, String address, List<Status> nodes) {}
+
+    private record Status(long nodeId, String status) {}
+
+    private record Nodes(long nodeId, String transport, List<Peer> nodes) {}
+
+    private record Peer(long nodeId, boolean reachable, List<Link> links) {}
+
+    private record Link(
+            int link,
+            String transport,
+            String localAddress,
+            String remoteAddress,
+            boolean enabled,
+            boolean connected,
+            int mtuBytes) {}
+
+    private record Reload(boolean applied, List<String> problems, List<String> notices, List<String> changes) {}
+
+    private record Addresses(long nodeId, List<String> addresses) {}
+
     private CfgtoolJson() {}
 
-    private static JsonObject header(List<NodeState> states) {
-        return new JsonObject().withNode("node_id", Cfgtool.localId(states)).with("transport", "knet");
-    }
-
-    /** Returns this node's links, each with the status of every node on it. */
-    static JsonObject links(List<NodeState> states) {
-        List<JsonObject> links = states.stream()
+    /** Formats this node's links, each with the status of every node on it. */
+    static String links(List<NodeState> states) {
+        List<LocalLink> links = states.stream()
                 .filter(NodeState::local)
                 .flatMap(node -> node.links().stream())
-                .map(localLink -> new JsonObject()
-                        .with("link", localLink.linkNumber())
-                        .with("transport", localLink.transport())
-                        .with("address", localLink.localAddress())
-                        .with(
-                                "nodes",
-                                states.stream()
-                                        .map(node -> new JsonObject()
-                                                .withNode("node_id", node.nodeId())
-                                                .with("status", Cfgtool.linkState(node, localLink.linkNumber())))
-                                        .toList()))
+                .map(link -> new LocalLink(
+                        link.linkNumber(), link.transport(), link.localAddress(), statuses(states, link.linkNumber())))
                 .toList();
-        return header(states).with("links", links);
+        return Json.text(new Links(toUnsignedLong(Cfgtool.localId(states)), "knet", links));
     }
 
-    /** Returns the other nodes with their links, including disabled links. */
-    static JsonObject nodes(List<NodeState> states) {
-        List<JsonObject> nodes = states.stream()
+    private static List<Status> statuses(List<NodeState> states, int link) {
+        return states.stream()
+                .map(node -> new Status(toUnsignedLong(node.nodeId()), Cfgtool.linkState(node, link)))
+                .toList();
+    }
+
+    /** Formats the other nodes with their links, including disabled links. */
+    static String nodes(List<NodeState> states) {
+        List<Peer> nodes = states.stream()
                 .filter(node -> !node.local())
-                .map(node -> new JsonObject()
-                        .withNode("node_id", node.nodeId())
-                        .with("reachable", node.reachable())
-                        .with(
-                                "links",
-                                node.links().stream().map(CfgtoolJson::link).toList()))
+                .map(node -> new Peer(
+                        toUnsignedLong(node.nodeId()),
+                        node.reachable(),
+                        node.links().stream().map(CfgtoolJson::link).toList()))
                 .toList();
-        return header(states).with("nodes", nodes);
+        return Json.text(new Nodes(toUnsignedLong(Cfgtool.localId(states)), "knet", nodes));
     }
 
-    private static JsonObject link(NodeLink link) {
-        return new JsonObject()
-                .with("link", link.linkNumber())
-                .with("transport", link.transport())
-                .with("local_address", link.localAddress())
-                .with("remote_address", link.remoteAddress())
-                .with("enabled", link.enabled())
-                .with("connected", link.connected())
-                .with("mtu_bytes", link.mtuBytes());
+    private static Link link(NodeLink link) {
+        return new Link(
+                link.linkNumber(),
+                link.transport(),
+                link.localAddress(),
+                link.remoteAddress(),
+                link.enabled(),
+                link.connected(),
+                link.mtuBytes());
     }
 
-    static JsonObject reload(ReloadResult result) {
-        return new JsonObject()
-                .with("applied", result.isApplied())
-                .with(
-                        "problems",
-                        result.problems().stream()
-                                .map(ConfigurationProblem::toString)
-                                .toList())
-                .with("notices", result.notices())
-                .with("changes", result.changes());
+    static String reload(ReloadResult result) {
+        List<String> problems =
+                result.problems().stream().map(ConfigurationProblem::toString).toList();
+        return Json.text(new Reload(result.isApplied(), problems, result.notices(), result.changes()));
+    }
+
+    static String addresses(int nodeId, List<String> addresses) {
+        return Json.text(new Addresses(toUnsignedLong(nodeId), addresses));
     }
 }

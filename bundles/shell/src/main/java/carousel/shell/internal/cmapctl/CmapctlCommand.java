@@ -4,11 +4,10 @@ import carousel.api.cmap.Cmap;
 import carousel.api.cmap.CmapMap;
 import carousel.shell.internal.command.Responses;
 import carousel.shell.internal.command.Usage;
-import carousel.text.command.CallerDirectory;
+import carousel.text.command.Caller;
 import carousel.text.command.CommandFailure;
 import carousel.text.command.ToolOutput;
 import java.io.IOException;
-import java.util.HexFormat;
 import java.util.List;
 import org.apache.felix.service.command.CommandSession;
 import org.apache.felix.service.command.Descriptor;
@@ -42,26 +41,22 @@ public final class CmapctlCommand implements KeyNames {
         }
     }
 
-    /**
-     * Gives cmapctl access to the caller's files and standard input. When the shell client runs as a standalone tool,
-     * it passes its working directory and its standard input (in hexadecimal) in session variables.
-     */
+    /** Gives cmapctl access to the caller's files and standard input. */
     private record SessionInput(CommandSession session) implements Cmapctl.ToolInput {
         @Override
         public byte[] read(String file) throws IOException {
+            Caller caller = new Caller(session::get);
             if (file.equals("-")) {
-                Object input = session.get("tool_input");
-                if (input == null) {
-                    throw new IOException("Standard input is not available in the interactive shell; specify a file");
-                }
-                return HexFormat.of().parseHex(input.toString());
+                return caller.input()
+                        .orElseThrow(() -> new IOException(
+                                "Standard input is not available in the interactive shell; specify a file"));
             }
-            return Cmapctl.readFile(CallerDirectory.of(session::get), file);
+            return Cmapctl.readFile(caller.directory(), file);
         }
 
         @Override
         public String quitHint() {
-            return session.get("tool_directory") == null ? "Press Ctrl-C to finish" : "Type \"q\" to finish";
+            return session.get(Caller.DIRECTORY) == null ? "Press Ctrl-C to finish" : "Type \"q\" to finish";
         }
     }
 

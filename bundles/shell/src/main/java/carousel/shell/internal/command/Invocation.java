@@ -1,6 +1,6 @@
 package carousel.shell.internal.command;
 
-import carousel.text.command.CallerDirectory;
+import carousel.text.command.Caller;
 import carousel.text.command.CommandFailure;
 import carousel.text.command.CommandLine;
 import java.nio.file.Path;
@@ -30,7 +30,7 @@ public record Invocation(CommandSession session, CommandLine line, List<Object> 
 
     /** Resolves a file name against the caller's directory. */
     public Path file(String name) {
-        return CallerDirectory.of(session::get).toAbsolutePath().resolve(name);
+        return new Caller(session::get).directory().toAbsolutePath().resolve(name);
     }
 
     /** Runs the command of a Felix bundle that this built-in command stands in front of. */

@@ -2,8 +2,8 @@ package carousel.shell.internal.command;
 
 import carousel.api.CorosyncException;
 import carousel.api.CorosyncStatus;
-import carousel.api.diagnosis.Problem;
 import carousel.api.internal.ApplicationStops;
+import carousel.api.internal.diagnosis.Problem;
 import carousel.api.node.Node;
 import carousel.api.node.NodeStatus;
 import carousel.common.log.Futures;

@@ -1,6 +1,6 @@
 package carousel.shell.internal.coordinator;
 
-import carousel.text.command.CallerDirectory;
+import carousel.text.command.Caller;
 import carousel.text.command.CommandFailure;
 import carousel.text.command.CommandLine;
 import carousel.text.command.ToolOutput;
@@ -51,7 +51,7 @@ public final class CoordinatorCommand {
         if (line.isHelp()) {
             output.line(HELP);
         } else {
-            new CoordinatorRequest(line, CallerDirectory.of(session::get).toAbsolutePath()).run(output);
+            new CoordinatorRequest(line, new Caller(session::get).directory().toAbsolutePath()).run(output);
         }
     }
 

@@ -1,24 +1,21 @@
 package carousel.shell.internal.coordinator;
 
-import carousel.api.diagnosis.Problem;
-import carousel.api.diagnosis.ProblemSource;
-import java.util.List;
+import carousel.api.internal.ServiceReport;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.ConfigurationPolicy;
 
 /** Reports the coordinators on this node that serve no operations. */
 @Component(configurationPolicy = ConfigurationPolicy.IGNORE)
-public final class CoordinatorProblems implements ProblemSource {
+public final class CoordinatorProblems implements ServiceReport.Source {
     @Override
-    public CompletionStage<List<Problem>> problems() {
+    public CompletableFuture<ServiceReport> report(ServiceReport.Query query) {
         try {
-            return CompletableFuture.completedFuture(ManagedCoordinator.all().stream()
+            return CompletableFuture.completedFuture(ServiceReport.of(ManagedCoordinator.all().stream()
                     .flatMap(coordinator -> coordinator.problem().stream())
-                    .toList());
+                    .toList()));
         } catch (NoClassDefFoundError runtimeWithoutJmx) {
-            return CompletableFuture.completedFuture(List.of());
+            return CompletableFuture.completedFuture(ServiceReport.NONE);
         }
     }
 }

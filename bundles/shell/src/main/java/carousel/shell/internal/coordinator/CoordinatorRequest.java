@@ -1,14 +1,15 @@
 package carousel.shell.internal.coordinator;
 
-import carousel.text.Json.JsonObject;
 import carousel.text.Printable;
 import carousel.text.command.CommandFailure;
 import carousel.text.command.CommandLine;
 import carousel.text.command.ToolOutput;
+import carousel.text.json.Json;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Collectors;
 import javax.management.openmbean.CompositeData;
 
@@ -49,12 +50,12 @@ record CoordinatorRequest(CommandLine line, Path directory) {
             case "continue" -> {
                 requireForce("This continues with the newest reachable state, which may undo completed writes.");
                 coordinator.invoke("continueAfterLoss", coordinator.nodeId());
-                yield confirmation(new JsonObject().with("continued", true), "The group continues.");
+                yield confirmation(Map.of("continued", true), "The group continues.");
             }
             case "start-empty" -> {
                 requireForce("This begins an empty state. A node that returns with the earlier one cannot join it.");
                 coordinator.invoke("startEmpty", coordinator.nodeId());
-                yield confirmation(new JsonObject().with("started", true), "The group has begun an empty state.");
+                yield confirmation(Map.of("started", true), "The group has begun an empty state.");
             }
             case "recover" -> recover(coordinator);
             default -> throw new IllegalStateException("Unknown subcommand " + line.subcommand());
@@ -104,7 +105,7 @@ record CoordinatorRequest(CommandLine line, Path directory) {
             throw new CommandFailure(
                     lock + " has no holder with the token " + token + ". Run \"coordinator locks\" for the holders.");
         }
-        return confirmation(new JsonObject().with("released", name), "Released " + lock + ".");
+        return confirmation(Map.of("released", name), "Released " + lock + ".");
     }
 
     /** Tokens can have more digits than {@link CommandLine#parseNumber} accepts. */
@@ -121,17 +122,18 @@ record CoordinatorRequest(CommandLine line, Path directory) {
         long nodeId = line.parseNumber("NODEID", line.operands().get(0), 1, MAX_NODE_ID);
         if (line.subcommand().equals("add")) {
             coordinator.invoke("addMember", nodeId, ""); // A node's addresses are in corosync.conf.
-            return confirmation(new JsonObject().with("added", nodeId), "Node " + nodeId + " is a voter.");
+            return confirmation(Map.of("added", nodeId), "Node " + nodeId + " is a voter.");
         }
         coordinator.invoke("removeMember", nodeId);
-        return confirmation(new JsonObject().with("removed", nodeId), "Node " + nodeId + " is not a voter.");
+        return confirmation(Map.of("removed", nodeId), "Node " + nodeId + " is not a voter.");
     }
 
     private String transfer(ManagedCoordinator coordinator, String operation, String format) throws CommandFailure {
         String file = file(line.operands().get(0));
         CompositeData backup = coordinator.call(CompositeData.class, operation, file);
-        return confirmation(
-                CoordinatorText.backup(file, backup), format.formatted(backup.get("entries"), Printable.of(file)));
+        return line.isJson()
+                ? CoordinatorText.backup(file, backup)
+                : format.formatted(backup.get("entries"), Printable.of(file));
     }
 
     @SuppressWarnings("UnusedException") // The usage error says all that the exception does.
@@ -148,7 +150,7 @@ record CoordinatorRequest(CommandLine line, Path directory) {
                 + " never start again with their data.");
         long nodeId = coordinator.nodeId();
         coordinator.invoke("forceRecovery", nodeId);
-        return confirmation(new JsonObject().with("recovered", nodeId), "Node " + nodeId + " is the only voter.");
+        return confirmation(Map.of("recovered", nodeId), "Node " + nodeId + " is the only voter.");
     }
 
     private void requireForce(String consequence) throws CommandFailure {
@@ -157,7 +159,7 @@ record CoordinatorRequest(CommandLine line, Path directory) {
         }
     }
 
-    private String confirmation(JsonObject json, String text) {
-        return line.isJson() ? json.text() : text;
+    private String confirmation(Map<String, Object> json, String text) {
+        return line.isJson() ? Json.text(json) : text;
     }
 }

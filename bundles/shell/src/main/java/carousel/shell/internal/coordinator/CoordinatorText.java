@@ -1,29 +1,37 @@
 package carousel.shell.internal.coordinator;
 
-import carousel.text.Json.JsonObject;
 import carousel.text.Printable;
 import carousel.text.TextTable;
+import carousel.text.json.Json;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import javax.management.openmbean.CompositeData;
 
 /** Formats the values of a coordinator's bean as text or as JSON. */
 final class CoordinatorText {
-    /** The numbers in the bean's status. */
-    private static final List<String> COUNTERS = List.of(
-            "stateBytes",
-            "maxStateBytes",
-            "heldLocks",
-            "waitingLockRequests",
-            "pendingOperations",
-            "completedOperations",
-            "notAppliedOperations",
-            "unknownOperations",
-            "acquiredLocks",
-            "lostLocks",
-            "listenerFailures");
+    /** The items of the bean's status that JSON shows. */
+    private static final String[] STATUS_ITEMS = {
+        "state",
+        "reason",
+        "conflict",
+        "voters",
+        "reachableVoters",
+        "stateBytes",
+        "maxStateBytes",
+        "heldLocks",
+        "waitingLockRequests",
+        "pendingOperations",
+        "completedOperations",
+        "notAppliedOperations",
+        "unknownOperations",
+        "acquiredLocks",
+        "lostLocks",
+        "listenerFailures"
+    };
 
     /** The attribute {@code Status} of one coordinator. */
     record Status(String group, long index, long nodeId, CompositeData items) {
@@ -36,11 +44,9 @@ final class CoordinatorText {
 
     static String statuses(List<Status> statuses, boolean isJson) {
         return isJson
-                ? new JsonObject()
-                        .with(
-                                "coordinators",
-                                statuses.stream().map(CoordinatorText::json).toList())
-                        .text()
+                ? Json.text(Map.of(
+                        "coordinators",
+                        statuses.stream().map(CoordinatorText::json).toList()))
                 : statuses.stream().map(CoordinatorText::text).collect(Collectors.joining("\n\n"));
     }
 
@@ -65,37 +71,35 @@ final class CoordinatorText {
     }
 
     private static String nodes(CompositeData items, String item) {
-        List<Object> ids = list(items, item);
+        List<Object> ids = List.of((Object[]) items.get(item));
         return ids.isEmpty() ? "none" : ids.stream().map(String::valueOf).collect(Collectors.joining(", "));
     }
 
-    private static JsonObject json(Status status) {
-        CompositeData items = status.items();
-        JsonObject json = new JsonObject()
-                .with("group", status.group())
-                .with("index", status.index())
-                .with("node_id", status.nodeId())
-                .with("state", items.get("state"))
-                .with("reason", items.get("reason"))
-                .with("conflict", items.get("conflict"))
-                .with("voters", list(items, "voters"))
-                .with("reachable_voters", list(items, "reachableVoters"));
-        for (String counter : COUNTERS) {
-            json.with(counter.replaceAll("[A-Z]", "_$0").toLowerCase(Locale.ROOT), items.get(counter));
+    private static Object json(Status status) {
+        record Identity(String group, long index, long nodeId) {}
+        return Json.merge(
+                new Identity(status.group(), status.index(), status.nodeId()), json(status.items(), STATUS_ITEMS));
+    }
+
+    /** Returns the given items in this order, under their names in JSON. */
+    private static Map<String, Object> json(CompositeData data, String... items) {
+        Map<String, Object> members = new LinkedHashMap<>();
+        for (String item : items) {
+            // Many JSON parsers round numbers to 53 bits, so a token is a string.
+            Object value = item.equals("fencingToken") ? data.get(item).toString() : data.get(item);
+            members.put(item.replaceAll("[A-Z]", "_$0").toLowerCase(Locale.ROOT), value);
         }
-        return json;
+        return members;
+    }
+
+    private static String jsonList(String name, CompositeData[] elements, String... items) {
+        return Json.text(
+                Map.of(name, Stream.of(elements).map(each -> json(each, items)).toList()));
     }
 
     static String members(CompositeData[] members, boolean isJson) {
         if (isJson) {
-            List<JsonObject> entries = Stream.of(members)
-                    .map(member -> new JsonObject()
-                            .with("node_id", member.get("nodeId"))
-                            .with("voter", member.get("voter"))
-                            .with("reachable", member.get("reachable"))
-                            .with("leader", member.get("leader")))
-                    .toList();
-            return new JsonObject().with("members", entries).text();
+            return jsonList("members", members, "nodeId", "voter", "reachable", "leader");
         }
         TextTable table = new TextTable("NODE", "VOTER", "REACHABLE", "LEADER");
         for (CompositeData member : members) {
@@ -110,16 +114,7 @@ final class CoordinatorText {
 
     static String locks(CompositeData[] locks, boolean isJson) {
         if (isJson) {
-            // Many JSON parsers round numbers to 53 bits, so the token is a string.
-            List<JsonObject> entries = Stream.of(locks)
-                    .map(lock -> new JsonObject()
-                            .with("name", lock.get("name"))
-                            .with("election", lock.get("election"))
-                            .with("node_id", lock.get("nodeId"))
-                            .with("fencing_token", lock.get("fencingToken").toString())
-                            .with("waiting", lock.get("waiting")))
-                    .toList();
-            return new JsonObject().with("locks", entries).text();
+            return jsonList("locks", locks, "name", "election", "nodeId", "fencingToken", "waiting");
         }
         TextTable table = new TextTable("NAME", "KIND", "NODE", "TOKEN", "WAITING");
         for (CompositeData lock : locks) {
@@ -133,17 +128,8 @@ final class CoordinatorText {
         return locks.length == 0 ? "No lock is held." : table.toString();
     }
 
-    static JsonObject backup(String file, CompositeData backup) {
-        return new JsonObject()
-                .with("file", file)
-                .with("group", backup.get("group"))
-                .with("created", backup.get("created"))
-                .with("entries", backup.get("entries"))
-                .with("file_bytes", backup.get("fileBytes"));
-    }
-
-    private static List<Object> list(CompositeData items, String item) {
-        return List.of((Object[]) items.get(item));
+    static String backup(String file, CompositeData backup) {
+        return Json.text(Json.merge(Map.of("file", file), json(backup, "group", "created", "entries", "fileBytes")));
     }
 
     private static String yesOrNo(CompositeData items, String item) {

@@ -1,6 +1,6 @@
 package carousel.shell.internal.coordinator;
 
-import carousel.api.diagnosis.Problem;
+import carousel.api.internal.diagnosis.Problem;
 import carousel.text.Printable;
 import carousel.text.command.CommandFailure;
 import java.lang.management.ManagementFactory;

@@ -5,13 +5,14 @@ import carousel.api.cpg.GroupMember;
 import carousel.api.cpg.GroupName;
 import carousel.shell.internal.command.Responses;
 import carousel.shell.internal.command.Usage;
-import carousel.text.Json.JsonObject;
 import carousel.text.Printable;
 import carousel.text.TextTable;
 import carousel.text.command.CommandFailure;
 import carousel.text.command.CommandLine;
+import carousel.text.json.Json;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.stream.Collectors;
 import org.apache.felix.service.command.Descriptor;
@@ -35,6 +36,8 @@ public final class CpgCommand implements GroupNames {
 
     private static final String TIMEOUT_MESSAGE =
             "The ring did not respond within " + Responses.TIMEOUT_SECONDS + " seconds.";
+
+    private record GroupJson(String name, List<MemberJson> members) {}
 
     private volatile @Nullable GroupSessions sessions;
 
@@ -99,15 +102,9 @@ public final class CpgCommand implements GroupNames {
     }
 
     private String groupsJson() throws CommandFailure, InterruptedException {
-        List<JsonObject> groups = new ArrayList<>();
-        all().forEach((name, members) -> groups.add(json(name.toString(), members)));
-        return new JsonObject().with("groups", groups).text();
-    }
-
-    private static JsonObject json(String group, List<GroupMember> members) {
-        return new JsonObject()
-                .with("name", group)
-                .with("members", members.stream().map(GroupWatch::json).toList());
+        List<GroupJson> groups = new ArrayList<>();
+        all().forEach((name, members) -> groups.add(new GroupJson(name.toString(), MemberJson.of(members))));
+        return Json.text(Map.of("groups", groups));
     }
 
     private GroupSessions sessions() throws CommandFailure {
@@ -141,7 +138,7 @@ public final class CpgCommand implements GroupNames {
             throw new CommandFailure("There is no group " + Printable.of(group) + ".");
         }
         if (isJson) {
-            return json(group, members).text();
+            return Json.text(new GroupJson(group, MemberJson.of(members)));
         }
         TextTable table = new TextTable("NODE", "PROCESS");
         members.forEach(member ->

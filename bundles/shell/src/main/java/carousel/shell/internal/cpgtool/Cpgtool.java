@@ -6,9 +6,9 @@ import carousel.api.cpg.GroupMember;
 import carousel.api.cpg.GroupName;
 import carousel.shell.internal.command.Lines;
 import carousel.shell.internal.command.Responses;
-import carousel.text.Json.JsonObject;
 import carousel.text.command.CommandFailure;
 import carousel.text.command.ToolOutput;
+import carousel.text.json.Json;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -23,6 +23,10 @@ import org.jspecify.annotations.Nullable;
 final class Cpgtool {
     private static final int FIRST_PRINTABLE = 0x20;
     private static final int LAST_PRINTABLE = 0x7e;
+
+    /** The hex form is needed because group names are arbitrary bytes, and two names may decode to the same text. */
+    private record GroupJson(
+            String name, String nameHex, @Nullable List<Object> members) {}
 
     private final Cpg cpg;
     private final @Nullable Cfg cfg;
@@ -39,7 +43,7 @@ final class Cpgtool {
     void run(CpgtoolOptions options) throws CommandFailure, InterruptedException {
         SortedMap<GroupName, List<GroupMember>> groups = Responses.await(cpg.groups(), Responses.NO_RESPONSE);
         if (options.json()) {
-            output.line(json(groups, options.namesOnly()).text());
+            output.line(json(groups, options.namesOnly()));
             return;
         }
         try (Lines lines = new Lines(output)) {
@@ -79,27 +83,24 @@ final class Cpgtool {
         }
     }
 
-    private JsonObject json(SortedMap<GroupName, List<GroupMember>> groups, boolean namesOnly)
-            throws InterruptedException {
-        List<JsonObject> all = new ArrayList<>();
+    private String json(SortedMap<GroupName, List<GroupMember>> groups, boolean namesOnly) throws InterruptedException {
+        List<GroupJson> all = new ArrayList<>();
         for (Map.Entry<GroupName, List<GroupMember>> group : groups.entrySet()) {
-            // Add the hex form, because group names are arbitrary bytes and two names may decode to the same text.
-            JsonObject json = new JsonObject()
-                    .with("name", group.getKey().toString())
-                    .with("name_hex", HexFormat.of().formatHex(group.getKey().bytes()));
-            if (!namesOnly) {
-                List<JsonObject> members = new ArrayList<>();
-                for (GroupMember member : group.getValue()) {
-                    members.add(new JsonObject()
-                            .withNode("node_id", member.nodeId())
-                            .with("process_id", Integer.toUnsignedLong(member.processId()))
-                            .with("addresses", addresses(member.nodeId())));
-                }
-                json.with("members", members);
-            }
-            all.add(json);
+            GroupName name = group.getKey();
+            all.add(new GroupJson(
+                    name.toString(),
+                    HexFormat.of().formatHex(name.bytes()),
+                    namesOnly ? null : json(group.getValue())));
         }
-        return new JsonObject().with("groups", all);
+        return Json.text(Map.of("groups", all));
+    }
+
+    private List<Object> json(List<GroupMember> members) throws InterruptedException {
+        List<Object> json = new ArrayList<>();
+        for (GroupMember member : members) {
+            json.add(Json.merge(MemberJson.of(member), Map.of("addresses", addresses(member.nodeId()))));
+        }
+        return json;
     }
 
     private String row(GroupMember member) throws InterruptedException {

@@ -7,17 +7,19 @@ import carousel.api.cpg.GroupListener;
 import carousel.api.cpg.GroupMember;
 import carousel.api.totem.RingId;
 import carousel.shell.internal.command.Responses;
-import carousel.text.Json.JsonObject;
 import carousel.text.Printable;
 import carousel.text.command.CommandFailure;
 import carousel.text.command.ToolOutput;
+import carousel.text.json.Json;
 import java.io.PrintStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -26,9 +28,22 @@ final class GroupWatch implements GroupListener {
     /** The queue limit for a slow terminal. Further lines are dropped and counted. */
     private static final int MAX_QUEUED_LINES = 10_000;
 
-    /** One output line, or the end of the session if {@code endReason} is set. */
+    /**
+     * One output line, or the end of the session if {@code endReason} is set. The command's thread formats the text, so
+     * that the group's callbacks never wait for Gson to load.
+     */
     private record Line(
-            String text, boolean message, @Nullable String endReason) {}
+            Supplier<String> text,
+            boolean message,
+            @Nullable String endReason) {}
+
+    private record Dropped(String event, long lines) {}
+
+    private record Message(String event, MemberJson sender, String text) {}
+
+    private record Members(String event, List<MemberJson> members, List<Object> joined, List<Object> left) {}
+
+    private record Ring(String event, String ringId, List<Long> nodes) {}
 
     private final Cpg cpg;
     private final String group;
@@ -60,10 +75,10 @@ final class GroupWatch implements GroupListener {
                     ToolOutput.print(
                             out,
                             isJson
-                                    ? event("dropped").with("lines", lost).line()
+                                    ? Json.line(new Dropped("dropped", lost))
                                     : "(" + lost + " lines were dropped because the terminal is too slow)");
                 }
-                ToolOutput.print(out, line.text);
+                ToolOutput.print(out, line.text.get());
                 seen += line.message ? 1 : 0;
             }
         }
@@ -79,11 +94,8 @@ final class GroupWatch implements GroupListener {
     public void delivered(GroupMember sender, ByteBuffer message) {
         String text = StandardCharsets.UTF_8.decode(message.duplicate()).toString();
         offer(new Line(
-                isJson
-                        ? event("message")
-                                .with("sender", json(sender))
-                                .with("text", text)
-                                .line()
+                () -> isJson
+                        ? Json.line(new Message("message", MemberJson.of(sender), text))
                         : "message from " + sender + ": " + Printable.of(text),
                 true,
                 null));
@@ -91,29 +103,26 @@ final class GroupWatch implements GroupListener {
 
     @Override
     public void membershipChanged(GroupChange change) {
+        offer(new Line(() -> isJson ? json(change) : text(change), false, null));
+    }
+
+    private static String text(GroupChange change) {
         StringBuilder text = new StringBuilder("members " + members(change.members()));
         change.joined().forEach(joined -> text.append(", joined ").append(changed(joined)));
         change.left().forEach(left -> text.append(", left ").append(changed(left)));
-        JsonObject event = event("members")
-                .with("members", change.members().stream().map(GroupWatch::json).toList())
-                .with("joined", changesJson(change.joined()))
-                .with("left", changesJson(change.left()));
-        offer(new Line(isJson ? event.line() : text.toString(), false, null));
+        return text.toString();
     }
 
-    private static JsonObject event(String kind) {
-        return new JsonObject().with("event", kind);
+    private static String json(GroupChange change) {
+        return Json.line(
+                new Members("members", MemberJson.of(change.members()), json(change.joined()), json(change.left())));
     }
 
-    static JsonObject json(GroupMember member) {
-        return new JsonObject()
-                .withNode("node_id", member.nodeId())
-                .with("process_id", Integer.toUnsignedLong(member.processId()));
-    }
-
-    private static List<JsonObject> changesJson(List<GroupChange.Changed> changes) {
+    private static List<Object> json(List<GroupChange.Changed> changes) {
         return changes.stream()
-                .map(change -> json(change.member()).with("reason", change.reason()))
+                .map(change -> Json.merge(
+                        MemberJson.of(change.member()),
+                        Map.of("reason", change.reason().name())))
                 .toList();
     }
 
@@ -130,15 +139,16 @@ final class GroupWatch implements GroupListener {
     @Override
     public void ringChanged(RingId ring, List<Integer> members) {
         String nodes = members.stream().map(Integer::toUnsignedString).collect(Collectors.joining(" "));
-        JsonObject event = event("ring")
-                .with("ring_id", ring)
-                .with("nodes", members.stream().map(Integer::toUnsignedLong).toList());
-        offer(new Line(isJson ? event.line() : "ring " + ring + " of nodes " + nodes, false, null));
+        Ring event = new Ring(
+                "ring",
+                ring.toString(),
+                members.stream().map(Integer::toUnsignedLong).toList());
+        offer(new Line(() -> isJson ? Json.line(event) : "ring " + ring + " of nodes " + nodes, false, null));
     }
 
     @Override
     public void sessionEnded(String reason) {
-        Line line = new Line("", false, reason);
+        Line line = new Line(() -> "", false, reason);
         if (!lines.offer(line)) {
             // The end-of-session marker must not be lost, so discard the queued lines to make space for it.
             lines.clear();

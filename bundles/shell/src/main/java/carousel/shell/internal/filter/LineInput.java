@@ -3,6 +3,7 @@ package carousel.shell.internal.filter;
 import carousel.api.os.FileErrors;
 import carousel.shell.internal.command.Invocation;
 import carousel.text.Printable;
+import carousel.text.command.Caller;
 import carousel.text.command.CommandFailure;
 import java.io.BufferedReader;
 import java.io.ByteArrayInputStream;
@@ -17,7 +18,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
-import java.util.HexFormat;
 import org.apache.felix.service.command.Process;
 import org.jspecify.annotations.Nullable;
 
@@ -61,11 +61,9 @@ final class LineInput implements AutoCloseable {
                 public void close() {}
             };
         }
-        Object fromClient = call.session().get("tool_input");
-        if (fromClient == null) {
-            throw call.line().usageError("no input, expected a file or a pipe in the node's shell");
-        }
-        return new ByteArrayInputStream(HexFormat.of().parseHex(fromClient.toString()));
+        return new ByteArrayInputStream(new Caller(call.session()::get)
+                .input()
+                .orElseThrow(() -> call.line().usageError("no input, expected a file or a pipe in the node's shell")));
     }
 
     /** Returns the next line without its LF or CRLF, or null at the end. */

@@ -4,7 +4,7 @@ import carousel.shell.internal.command.Builtin;
 import carousel.shell.internal.command.Invocation;
 import carousel.shell.internal.command.Results;
 import carousel.text.Printable;
-import carousel.text.command.CallerDirectory;
+import carousel.text.command.Caller;
 import carousel.text.command.CommandFailure;
 import carousel.text.command.ToolOutput;
 import java.nio.file.Files;
@@ -127,7 +127,7 @@ public final class ScriptCommands {
         if (!Files.isDirectory(directory)) {
             throw new CommandFailure("There is no directory " + Printable.of(directory.toString()) + ".");
         }
-        call.session().put(CallerDirectory.VARIABLE, directory.toString());
+        call.session().put(Caller.DIRECTORY, directory.toString());
         return directory;
     }
 }

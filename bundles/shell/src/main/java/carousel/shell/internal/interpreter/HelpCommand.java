@@ -2,12 +2,14 @@ package carousel.shell.internal.interpreter;
 
 import carousel.shell.internal.command.Builtin;
 import carousel.shell.internal.command.Invocation;
-import carousel.text.Json.JsonObject;
 import carousel.text.Printable;
 import carousel.text.command.CommandFailure;
+import carousel.text.json.Json;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /** The command {@code help}. */
 record HelpCommand(CommandResolver commands) {
@@ -26,6 +28,9 @@ record HelpCommand(CommandResolver commands) {
               help bundle:diag
               help | grep -i quorum""";
 
+    private record CommandJson(
+            String name, String summary, @Nullable String help) {}
+
     Builtin builtin() {
         return new Builtin("help shell:help felix:help", HELP, this::run);
     }
@@ -35,7 +40,7 @@ record HelpCommand(CommandResolver commands) {
         Optional<Command> named = commands.find(call.session(), name);
         if (named.isPresent()) {
             return call.line().isJson()
-                    ? json(named.get()).with("help", named.get().help()).text()
+                    ? Json.text(json(named.get(), named.get().help()))
                     : named.get().help();
         }
         List<Command> listed = commands.all(call.session()).values().stream()
@@ -48,9 +53,9 @@ record HelpCommand(CommandResolver commands) {
             throw commands.notFound(name);
         }
         return call.line().isJson()
-                ? new JsonObject()
-                        .with("commands", listed.stream().map(HelpCommand::json).toList())
-                        .text()
+                ? Json.text(Map.of(
+                        "commands",
+                        listed.stream().map(command -> json(command, null)).toList()))
                 : text(listed);
     }
 
@@ -73,8 +78,8 @@ record HelpCommand(CommandResolver commands) {
         return text + "\n\"COMMAND --help\" describes a command.";
     }
 
-    private static JsonObject json(Command command) {
-        return new JsonObject().with("name", command.name()).with("summary", summary(command));
+    private static CommandJson json(Command command, @Nullable String help) {
+        return new CommandJson(command.name(), summary(command), help);
     }
 
     private static String summary(Command command) {

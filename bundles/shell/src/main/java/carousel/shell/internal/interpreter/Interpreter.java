@@ -2,7 +2,7 @@ package carousel.shell.internal.interpreter;
 
 import carousel.shell.internal.command.FailureMessages;
 import carousel.shell.internal.command.Results;
-import carousel.text.command.CallerDirectory;
+import carousel.text.command.Caller;
 import carousel.text.command.CommandFailure;
 import carousel.text.command.ToolOutput;
 import java.util.List;
@@ -86,7 +86,7 @@ public final class Interpreter {
         try {
             // This runs nothing, but lets the session's listeners start the bundles that the statement names.
             session.execute(new Parser.Program(statement.get(0), List.of()));
-            session.currentDir(CallerDirectory.of(session::get).toAbsolutePath());
+            session.currentDir(new Caller(session::get).directory().toAbsolutePath());
             intercept(session, pipelines);
             Object result = session.execute(new Parser.Program(statement.get(0), statement));
             if (pipelines.failure().isPresent()) {
@@ -121,12 +121,13 @@ public final class Interpreter {
     }
 
     private CommandFailure toFailure(Exception failure) {
-        if (failure instanceof CommandNotFoundException missing) {
-            return commands.notFound(missing.getCommand());
-        }
-        // Other bundles have their own copy of the class CommandFailure.
-        return failure instanceof IntSupplier status
-                ? new CommandFailure(status.getAsInt(), Objects.toString(failure.getMessage(), ""))
-                : new CommandFailure(FailureMessages.of(failure));
+        return switch (failure) {
+            case CommandFailure own -> own;
+            case CommandNotFoundException missing -> commands.notFound(missing.getCommand());
+            // The manual offers this to the commands of deployed bundles.
+            case IntSupplier status ->
+                new CommandFailure(status.getAsInt(), Objects.toString(failure.getMessage(), ""));
+            default -> new CommandFailure(FailureMessages.of(failure));
+        };
     }
 }

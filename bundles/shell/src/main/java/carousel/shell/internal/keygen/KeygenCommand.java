@@ -1,7 +1,7 @@
 package carousel.shell.internal.keygen;
 
 import carousel.shell.internal.command.Usage;
-import carousel.text.command.CallerDirectory;
+import carousel.text.command.Caller;
 import carousel.text.command.CommandFailure;
 import carousel.text.command.ToolOutput;
 import java.util.List;
@@ -19,6 +19,6 @@ public final class KeygenCommand {
     @Descriptor(Usage.KEYGEN)
     public void keygen(CommandSession session, @Descriptor("options") String[] arguments) throws CommandFailure {
         ToolOutput output = ToolOutput.ofCommand();
-        new Keygen(CallerDirectory.of(session::get), output).run(KeygenOptions.parse(List.of(arguments), output));
+        new Keygen(new Caller(session::get).directory(), output).run(KeygenOptions.parse(List.of(arguments), output));
     }
 }

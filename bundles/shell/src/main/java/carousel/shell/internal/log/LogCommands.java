@@ -1,17 +1,18 @@
 package carousel.shell.internal.log;
 
-import carousel.api.log.RecentLog;
+import carousel.api.internal.log.RecentLog;
 import carousel.shell.internal.command.Builtin;
 import carousel.shell.internal.command.Invocation;
 import carousel.shell.internal.command.Services;
-import carousel.text.Json.JsonObject;
 import carousel.text.Printable;
 import carousel.text.command.CommandFailure;
 import carousel.text.command.ToolOutput;
+import carousel.text.json.Json;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -71,6 +72,8 @@ public record LogCommands(Services services, ZoneId zone) {
             Examples:
               felix:log 3 warn""";
 
+    private record LineJson(Instant time, String level, String subsystem, String message) {}
+
     public List<Builtin> builtins() {
         return List.of(
                 new Builtin("log:display", DISPLAY, call -> display(call, filter(call), count(call, Long.MAX_VALUE))),
@@ -102,9 +105,8 @@ public record LogCommands(Services services, ZoneId zone) {
     private String display(Invocation call, Predicate<RecentLog.Line> filter, long count) throws CommandFailure {
         List<RecentLog.Line> lines = last(linesAfter(0), filter, count);
         return call.line().isJson()
-                ? new JsonObject()
-                        .with("lines", lines.stream().map(LogCommands::json).toList())
-                        .text()
+                ? Json.text(
+                        Map.of("lines", lines.stream().map(LogCommands::json).toList()))
                 : lines.stream().map(this::text).collect(Collectors.joining("\n"));
     }
 
@@ -124,7 +126,7 @@ public record LogCommands(Services services, ZoneId zone) {
                 seen = lines.get(lines.size() - 1).sequence();
             }
             for (RecentLog.Line line : last(lines, filter, count)) {
-                output.line(call.line().isJson() ? json(line).line() : text(line));
+                output.line(call.line().isJson() ? Json.line(json(line)) : text(line));
             }
             count = Long.MAX_VALUE;
             Thread.sleep(POLL_MILLIS);
@@ -154,11 +156,7 @@ public record LogCommands(Services services, ZoneId zone) {
                 message);
     }
 
-    private static JsonObject json(RecentLog.Line line) {
-        return new JsonObject()
-                .with("time", Instant.ofEpochMilli(line.epochMillis()))
-                .with("level", line.priority())
-                .with("subsystem", line.subsystem())
-                .with("message", line.text());
+    private static LineJson json(RecentLog.Line line) {
+        return new LineJson(Instant.ofEpochMilli(line.epochMillis()), line.priority(), line.subsystem(), line.text());
     }
 }

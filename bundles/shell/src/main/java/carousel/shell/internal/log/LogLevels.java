@@ -7,11 +7,11 @@ import carousel.shell.internal.command.Builtin;
 import carousel.shell.internal.command.Invocation;
 import carousel.shell.internal.command.Responses;
 import carousel.shell.internal.command.Services;
-import carousel.text.Json.JsonObject;
 import carousel.text.TextTable;
 import carousel.text.command.CommandFailure;
 import carousel.text.command.CommandLine;
 import carousel.text.command.ToolOutput;
+import carousel.text.json.Json;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -86,6 +86,8 @@ public record LogLevels(Services services) {
               log:set default KNET
               log:set info""";
 
+    private record Levels(String subsystem, String level, String syslogLevel) {}
+
     public List<Builtin> builtins() {
         return List.of(new Builtin("log:get", GET, this::get), new Builtin("log:set", SET, this::set));
     }
@@ -108,15 +110,14 @@ public record LogLevels(Services services) {
                 ? Stream.concat(Stream.of(ROOT), configured).distinct().toList()
                 : List.of(subsystem(call, 0));
         TextTable table = new TextTable("SUBSYSTEM", "LEVEL", "SYSLOG_LEVEL");
-        List<JsonObject> levels = new ArrayList<>();
+        List<Levels> levels = new ArrayList<>();
         for (String name : names) {
             String file = level(keys, name, FILE_PRIORITY);
             String syslog = level(keys, name, SYSLOG_PRIORITY);
             table.row(name, file, syslog);
-            levels.add(
-                    new JsonObject().with("subsystem", name).with("level", file).with("syslog_level", syslog));
+            levels.add(new Levels(name, file, syslog));
         }
-        return call.line().isJson() ? new JsonObject().with("levels", levels).text() : table.toString();
+        return call.line().isJson() ? Json.text(Map.of("levels", levels)) : table.toString();
     }
 
     private static String level(Map<String, CmapValue> keys, String subsystem, String priorityKey) {

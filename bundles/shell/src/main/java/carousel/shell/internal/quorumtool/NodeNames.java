@@ -4,7 +4,7 @@ import carousel.api.cfg.Cfg;
 import carousel.api.cmap.Cmap;
 import carousel.api.cmap.CmapMap;
 import carousel.api.cmap.CmapValue;
-import carousel.api.config.AddressText;
+import carousel.api.internal.config.AddressText;
 import carousel.shell.internal.command.Responses;
 import carousel.text.command.CommandFailure;
 import java.net.InetAddress;

@@ -3,15 +3,13 @@ package carousel.shell.internal.quorumtool;
 import carousel.api.quorum.NodeVotes;
 import carousel.api.quorum.VotequorumInfo;
 import carousel.api.quorum.VotequorumInfo.Flag;
-import carousel.text.Json.JsonObject;
 import carousel.text.Printable;
 import java.time.format.DateTimeFormatter;
-import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 
-/** Formats a quorum report as corosync-quorumtool does, or as JSON. */
+/** Formats a quorum report as corosync-quorumtool does. */
 final class QuorumText {
     /** The format of ctime(3). */
     private static final DateTimeFormatter DATE =
@@ -135,64 +133,5 @@ final class QuorumText {
         }
         return (device.alive() ? "A" : "NA") + "," + (device.castsVote() ? "V" : "NV") + ","
                 + (device.masterWins() ? "MW" : "NMW");
-    }
-
-    static JsonObject statusJson(QuorumReport report) {
-        JsonObject json = new JsonObject()
-                .with(
-                        "time",
-                        report.time()
-                                .toInstant()
-                                .truncatedTo(ChronoUnit.SECONDS)
-                                .toString())
-                .with("provider", report.provider())
-                .withNode("node_id", report.nodeId())
-                .with("ring_id", report.state().ring().toString())
-                .with("quorate", report.state().quorate());
-        VotequorumInfo votes = report.votes();
-        if (votes != null) {
-            json.with("expected_votes", votes.node().expectedVotes())
-                    .with("highest_expected", votes.highestExpected())
-                    .with("total_votes", votes.totalVotes())
-                    .with("quorum", votes.quorum())
-                    .with(
-                            "flags",
-                            votes.flags().stream()
-                                    .sorted()
-                                    .map(flag -> flag.name().toLowerCase(Locale.ROOT))
-                                    .toList());
-            if (report.hasDevice()) {
-                json.with(
-                        "device",
-                        new JsonObject().with("name", votes.deviceName()).with("votes", votes.deviceVotes()));
-            }
-        }
-        return json.with("members", members(report));
-    }
-
-    static JsonObject listJson(QuorumReport report) {
-        return new JsonObject().with("members", members(report));
-    }
-
-    private static List<JsonObject> members(QuorumReport report) {
-        List<JsonObject> members = new ArrayList<>();
-        for (QuorumReport.Node node : report.nodes()) {
-            JsonObject json = new JsonObject()
-                    .withNode("node_id", node.nodeId())
-                    .with("names", node.names())
-                    .with("local", node.nodeId() == report.nodeId());
-            NodeVotes votes = node.votes();
-            if (votes != null) {
-                json.with("votes", votes.votes());
-                if (report.hasDevice()) {
-                    json.with("device_registered", votes.device().registered())
-                            .with("device_alive", votes.device().alive())
-                            .with("device_casts_vote", votes.device().castsVote())
-                            .with("device_master_wins", votes.device().masterWins());
-                }
-            }
-            members.add(json);
-        }
-        return members;
     }
 }

@@ -14,6 +14,7 @@ import carousel.shell.internal.command.Responses;
 import carousel.shell.internal.command.Usage;
 import carousel.text.command.CommandFailure;
 import carousel.text.command.ToolOutput;
+import carousel.text.json.Json;
 import java.time.InstantSource;
 import java.time.ZoneId;
 import java.util.ArrayList;
@@ -71,7 +72,7 @@ final class Quorumtool {
 
     private void show(QuorumReport report, QuorumtoolOptions.Format format) {
         if (format.json()) {
-            output.line(QuorumText.statusJson(report).text());
+            output.line(Json.text(QuorumJson.status(report)));
         } else {
             QuorumText.status(report, format).forEach(output::line);
         }
@@ -80,7 +81,7 @@ final class Quorumtool {
     private void list(QuorumtoolOptions.Format format) throws CommandFailure, InterruptedException {
         QuorumReport report = report(format);
         if (format.json()) {
-            output.line(QuorumText.listJson(report).text());
+            output.line(Json.text(QuorumJson.members(report)));
         } else {
             QuorumText.list(report, format).forEach(output::line);
         }
@@ -98,7 +99,7 @@ final class Quorumtool {
                 changes.drainPermits(); // coalesce a burst of changes into one report
                 QuorumReport report = report(format);
                 if (format.json()) {
-                    output.line(QuorumText.statusJson(report).line());
+                    output.line(Json.line(QuorumJson.status(report)));
                 } else {
                     show(report, format);
                     output.line("");

@@ -5,10 +5,9 @@ import carousel.text.command.Caller;
 import java.util.Optional;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
-import java.util.function.BiFunction;
 
-/** Carries the questions of a command to its client, one at a time. See {@link Caller#CLIENT}. Thread-safe. */
-final class ClientRequests implements BiFunction<Character, byte[], Optional<byte[]>> {
+/** Carries the questions of a command to its client, one at a time. Thread-safe. */
+final class ClientRequests implements Caller.Client {
     private final FrameWriter writer;
     private final BlockingQueue<ShellFrame> responses = new ArrayBlockingQueue<>(1);
 
@@ -18,7 +17,7 @@ final class ClientRequests implements BiFunction<Character, byte[], Optional<byt
 
     /** Waits as long as the user takes. A client that disconnects interrupts its command, and thereby this method. */
     @Override
-    public synchronized Optional<byte[]> apply(Character type, byte[] payload) {
+    public synchronized Optional<byte[]> request(char type, byte[] payload) {
         responses.clear(); // The response to an interrupted command must not confirm this one.
         try {
             writer.send(type, payload, 0, payload.length);

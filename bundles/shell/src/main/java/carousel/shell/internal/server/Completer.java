@@ -5,7 +5,7 @@ import carousel.shell.internal.interpreter.CommandResolver;
 import carousel.shell.internal.interpreter.OptionalCommands;
 import carousel.shell.internal.log.LogLevels;
 import carousel.text.Printable;
-import carousel.text.command.CallerDirectory;
+import carousel.text.command.Caller;
 import carousel.text.command.CommandSyntax;
 import carousel.text.command.NextWords;
 import carousel.text.command.UsageForm;
@@ -135,7 +135,7 @@ final class Completer {
         String directory = prefix.substring(scheme.length(), Math.max(scheme.length(), prefix.lastIndexOf('/') + 1));
         String start = prefix.substring(scheme.length() + directory.length());
         try (Stream<Path> files =
-                Files.list(CallerDirectory.of(session::get).toAbsolutePath().resolve(directory))) {
+                Files.list(new Caller(session::get).directory().toAbsolutePath().resolve(directory))) {
             return files.filter(file -> String.valueOf(file.getFileName()).startsWith(start))
                     .limit(MAX_FILES)
                     .map(file -> scheme + directory + file.getFileName() + (Files.isDirectory(file) ? "/" : ""))

@@ -1,10 +1,9 @@
 package carousel.shell.internal.view;
 
-import carousel.api.config.ClusterConfiguration;
-import carousel.api.diagnosis.Diagnosis;
-import carousel.api.diagnosis.HealthReport;
+import carousel.api.internal.NodeSnapshot;
 import carousel.api.internal.ParentStatus;
 import carousel.api.internal.RingEncryption;
+import carousel.api.internal.diagnosis.Diagnosis;
 import carousel.api.knet.NodeReport;
 import carousel.api.knet.PathReport;
 import carousel.api.knet.PeerReport;
@@ -21,7 +20,6 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /** Formats a diagnosis as text: a summary, a connectivity matrix for each link, and the problems. */
 final class DoctorText {
@@ -34,20 +32,21 @@ final class DoctorText {
 
     private DoctorText() {}
 
-    static String of(
-            HealthReport health, @Nullable QuorumView quorum, FailoverView failover, @Nullable ParentStatus parent) {
-        Diagnosis diagnosis = health.diagnosis();
+    static String of(NodeSnapshot snapshot) {
+        ParentStatus parent = snapshot.parent();
+        QuorumView quorum = QuorumView.of(snapshot);
+        FailoverView failover = FailoverView.of(snapshot);
+        Diagnosis diagnosis = snapshot.diagnosis();
         List<String> lines = new ArrayList<>();
-        lines.add(line("Node", health.names().describe(diagnosis.localNodeId())));
+        lines.add(line("Node", snapshot.names().describe(diagnosis.localNodeId())));
         if (parent != null) {
             lines.add(line("Parent", parent.describe()));
         }
-        lines.add(line("Members", health.names().list(diagnosis.members())));
+        lines.add(line("Members", snapshot.names().list(diagnosis.members())));
         if (quorum != null) {
             lines.add(line("Quorum", quorum.text()));
         }
-        ClusterConfiguration configuration = failover.configuration();
-        if (parent == null && configuration != null && !RingEncryption.isOn(configuration)) {
+        if (parent == null && !RingEncryption.isOn(snapshot.configuration())) {
             lines.add(line("Traffic", "unencrypted; " + RingEncryption.REMEDY));
         }
         failover.detection().ifPresent(detection -> lines.add(line("Detection", detection)));
@@ -62,7 +61,7 @@ final class DoctorText {
         if (!links.isEmpty()) {
             lines.add("\n" + LEGEND);
         }
-        lines.add("\n" + ProblemFormat.text(health.problems()));
+        lines.add("\n" + ProblemFormat.text(snapshot.problems()));
         return String.join("\n", lines);
     }
 

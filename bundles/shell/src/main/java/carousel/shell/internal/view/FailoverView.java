@@ -1,24 +1,25 @@
 package carousel.shell.internal.view;
 
 import carousel.api.config.ClusterConfiguration;
-import carousel.api.config.FailureDetection;
-import carousel.api.cpg.GroupName;
+import carousel.api.internal.NodeSnapshot;
+import carousel.api.internal.config.FailureDetection;
 import carousel.api.totem.FailoverStatus;
 import carousel.api.totem.FailoverStatus.Mode;
 import carousel.api.totem.FailoverTimes;
 import java.util.Optional;
-import java.util.Set;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Describes the times of failure detection for {@code carousel:doctor}.
  *
- * @param configuration the node's configuration, or null if it is not available
- * @param groups the process groups of the ring
+ * @param hasPacemaker whether Pacemaker runs on the node's ring
  */
-record FailoverView(FailoverStatus status, @Nullable ClusterConfiguration configuration, Set<GroupName> groups) {
-    /** The group of Pacemaker's controller, whose name includes C's terminator. */
-    private static final GroupName PACEMAKER = GroupName.of("crmd\0");
+record FailoverView(FailoverStatus status, ClusterConfiguration configuration, boolean hasPacemaker) {
+    static FailoverView of(NodeSnapshot node) {
+        return new FailoverView(
+                node.diagnosis().failover(),
+                node.configuration(),
+                node.parent() == null && node.services().hasPacemaker());
+    }
 
     /** Returns the pause after which a node still has its membership and quorum. */
     long toleratedPauseMillis() {
@@ -28,7 +29,7 @@ record FailoverView(FailoverStatus status, @Nullable ClusterConfiguration config
     }
 
     String text() {
-        boolean isTolerant = configuration != null && FailureDetection.of(configuration) == FailureDetection.TOLERANT;
+        boolean isTolerant = FailureDetection.of(configuration) == FailureDetection.TOLERANT;
         String mode = switch (status.mode()) {
             case FAST -> isTolerant ? "as tolerant as Corosync" : "fast";
             case MIXED -> "Corosync's timing, because not all members support fast failover";
@@ -52,7 +53,7 @@ record FailoverView(FailoverStatus status, @Nullable ClusterConfiguration config
 
     /** Returns the mode of this node's configuration, and why it applies. */
     Optional<String> detection() {
-        return configuration == null || status.times().equals(FailoverTimes.UNKNOWN)
+        return status.times().equals(FailoverTimes.UNKNOWN)
                 ? Optional.empty()
                 : Optional.of(FailureDetection.explain(configuration)
                         + (hasEarlyRetransmission()
@@ -63,16 +64,13 @@ record FailoverView(FailoverStatus status, @Nullable ClusterConfiguration config
 
     /** Returns false if the key itself selects {@code corosync}, which differs from that mode as the default. */
     boolean hasEarlyRetransmission() {
-        return configuration == null
-                || !FailureDetection.COROSYNC
-                        .value()
-                        .equals(configuration.keys().get(FailureDetection.KEY));
+        return !FailureDetection.COROSYNC.value().equals(configuration.keys().get(FailureDetection.KEY));
     }
 
     /** Returns the advice for a ring whose mode does not suit Pacemaker, if Pacemaker runs on any member. */
     Optional<String> advice() {
         boolean hasOwnRules = status.mode() == Mode.FAST || status.times().guarantee() == FailoverTimes.Guarantee.LEASE;
-        return hasOwnRules && groups.contains(PACEMAKER)
+        return hasOwnRules && hasPacemaker
                 ? Optional.of(
                         "Pacemaker runs on this ring, and expects Corosync's membership rules; set"
                                 + " \"failure_detection: corosync\" in the section totem on all nodes (docs/operating/migration.md)")
@@ -81,7 +79,7 @@ record FailoverView(FailoverStatus status, @Nullable ClusterConfiguration config
 
     /** Returns both possible times with the line that selects each, unless the ring needs Corosync's timing. */
     Optional<String> choice() {
-        if (configuration == null || status.mode() == Mode.COROSYNC || advice().isPresent()) {
+        if (status.mode() == Mode.COROSYNC || advice().isPresent()) {
             return Optional.empty();
         }
         return Optional.of("in the section totem, \"failure_detection: tolerant\" waits "
@@ -91,6 +89,6 @@ record FailoverView(FailoverStatus status, @Nullable ClusterConfiguration config
     }
 
     private long evictionMillis(FailureDetection detection) {
-        return configuration == null ? 0 : detection.evictionMillis(configuration);
+        return detection.evictionMillis(configuration);
     }
 }

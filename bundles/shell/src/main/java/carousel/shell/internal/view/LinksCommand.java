@@ -7,7 +7,9 @@ import carousel.shell.internal.command.Responses;
 import carousel.shell.internal.command.Usage;
 import carousel.text.command.CommandFailure;
 import carousel.text.command.CommandLine;
+import carousel.text.json.Json;
 import java.util.List;
+import java.util.Map;
 import org.apache.felix.service.command.CommandSession;
 import org.apache.felix.service.command.Descriptor;
 import org.jspecify.annotations.Nullable;
@@ -36,7 +38,7 @@ public final class LinksCommand {
         NodeStatus status = Responses.status(node);
         List<LinkStatus> links = LinkSelector.of(status, options.operands());
         return options.isJson()
-                ? LinksText.json(status, links).text()
+                ? Json.text(Map.of("links", LinksText.json(status, links)))
                 : LinksText.of(status, links).text(Screen.of(session).colours()) + LinksText.problems(links);
     }
 }

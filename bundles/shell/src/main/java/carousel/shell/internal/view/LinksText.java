@@ -4,13 +4,33 @@ import carousel.api.knet.LinkStatus;
 import carousel.api.knet.TrafficStatistics;
 import carousel.api.node.NodeStatus;
 import carousel.text.Colour;
-import carousel.text.Json.JsonObject;
 import carousel.text.TextTable;
 import java.util.List;
 import java.util.stream.Collectors;
 
 /** Formats a node's links as a table or as JSON. */
 final class LinksText {
+    record LinkJson(
+            long nodeId,
+            String name,
+            int link,
+            String transport,
+            String localAddress,
+            String remoteAddress,
+            boolean enabled,
+            boolean connected,
+            boolean active,
+            int priority,
+            long latencyUs,
+            int mtuBytes,
+            long txPackets,
+            long txBytes,
+            long rxPackets,
+            long rxBytes,
+            long upCount,
+            long downCount,
+            String problem) {}
+
     private LinksText() {}
 
     static TextTable of(NodeStatus status, List<LinkStatus> links) {
@@ -69,36 +89,32 @@ final class LinksText {
                 .collect(Collectors.joining());
     }
 
-    static JsonObject json(NodeStatus status, List<LinkStatus> links) {
-        return new JsonObject().with("links", list(status, links));
-    }
-
-    static List<JsonObject> list(NodeStatus status, List<LinkStatus> links) {
+    static List<LinkJson> json(NodeStatus status, List<LinkStatus> links) {
         return links.stream().map(link -> json(status, link)).toList();
     }
 
-    private static JsonObject json(NodeStatus status, LinkStatus link) {
+    private static LinkJson json(NodeStatus status, LinkStatus link) {
         TrafficStatistics data = link.statistics().data();
-        return new JsonObject()
-                .withNode("node_id", link.hostId())
-                .with("name", LinkSelector.nodeName(status, link))
-                .with("link", link.linkNumber())
-                .with("transport", link.transport())
-                .with("local_address", link.localAddress())
-                .with("remote_address", link.remoteAddress())
-                .with("enabled", link.enabled())
-                .with("connected", link.connected())
-                .with("active", link.active())
-                .with("priority", link.priority())
-                .with("latency_us", link.latencyMicros())
-                .with("mtu_bytes", link.dataMtuBytes())
-                .with("tx_packets", data.txPackets())
-                .with("tx_bytes", data.txBytes())
-                .with("rx_packets", data.rxPackets())
-                .with("rx_bytes", data.rxBytes())
-                .with("up_count", link.statistics().upCount())
-                .with("down_count", link.statistics().downCount())
-                .with("problem", link.problem());
+        return new LinkJson(
+                Integer.toUnsignedLong(link.hostId()),
+                LinkSelector.nodeName(status, link),
+                link.linkNumber(),
+                link.transport(),
+                link.localAddress(),
+                link.remoteAddress(),
+                link.enabled(),
+                link.connected(),
+                link.active(),
+                link.priority(),
+                link.latencyMicros(),
+                link.dataMtuBytes(),
+                data.txPackets(),
+                data.txBytes(),
+                data.rxPackets(),
+                data.rxBytes(),
+                link.statistics().upCount(),
+                link.statistics().downCount(),
+                link.problem());
     }
 
     /** Returns the link's state, coloured by whether it is connected. */

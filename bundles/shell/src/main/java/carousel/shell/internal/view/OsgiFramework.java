@@ -2,8 +2,8 @@ package carousel.shell.internal.view;
 
 import carousel.api.compression.CompressionProvider;
 import carousel.api.crypto.CryptoProvider;
-import carousel.api.providers.ProviderStatus;
-import carousel.api.providers.ProviderUse;
+import carousel.api.internal.providers.ProviderStatus;
+import carousel.api.internal.providers.ProviderUse;
 import carousel.api.service.ClusterService;
 import carousel.api.transport.TransportProvider;
 import carousel.common.lifecycle.TimedCall;
@@ -173,8 +173,8 @@ public final class OsgiFramework {
                         bundle.getVersion().toString(),
                         bundle.getBundleId(),
                         state(bundle.getState()),
-                        bundle.getLocation(),
                         Instant.ofEpochMilli(bundle.getLastModified()),
+                        bundle.getLocation(),
                         new Bundles(context).needs(bundle)))
                 .toList();
     }

@@ -1,11 +1,15 @@
 package carousel.shell.internal.view;
 
 import carousel.api.internal.ParentStatus;
-import carousel.text.Json.JsonObject;
 import org.jspecify.annotations.Nullable;
 
 /** Adds a satellite's parent to the output of the status commands. */
 final class ParentView {
+    record ParentJson(
+            long parent,
+            @Nullable String noParentReason,
+            @Nullable String parentAddress) {}
+
     private ParentView() {}
 
     /** Returns null on a ring member. */
@@ -13,13 +17,13 @@ final class ParentView {
         return satellite == null ? null : satellite.parentStatus();
     }
 
-    static JsonObject addTo(JsonObject json, @Nullable ParentStatus parent) {
+    /** Returns the members to merge into a command's JSON, or null on a ring member. */
+    static @Nullable ParentJson json(@Nullable ParentStatus parent) {
         if (parent == null) {
-            return json;
+            return null;
         }
-        json.withNode("parent", parent.parentId());
         return parent.parentId() == 0
-                ? json.with("no_parent_reason", parent.reason())
-                : json.with("parent_address", parent.address());
+                ? new ParentJson(0, parent.reason(), null)
+                : new ParentJson(Integer.toUnsignedLong(parent.parentId()), null, parent.address());
     }
 }

@@ -48,13 +48,12 @@ public final class ProvidersCommand {
         }
         List<Provider> providers = framework.providers();
         Set<Long> deployedIds =
-                framework.deployed().stream().map(DeployedBundle::id).collect(Collectors.toSet());
+                framework.deployed().stream().map(DeployedBundle::bundleId).collect(Collectors.toSet());
         // The status comes from the event loop, so by then the link manager has seen all of these providers.
         return format(
                 options.isJson()
-                        ? status -> ProvidersText.json(providers, framework.chosenProviders(), status)
-                                .with("deployed", DeployedBundle.json(framework.deployed()))
-                                .text()
+                        ? status ->
+                                ProvidersText.json(providers, framework.chosenProviders(), status, framework.deployed())
                         : status -> ProvidersText.of(providers, framework.chosenProviders(), status)
                                         .text(Screen.of(session).colours())
                                 + DeployedBundle.text(framework.deployed(), ZoneId.systemDefault())
@@ -71,7 +70,7 @@ public final class ProvidersCommand {
         List<InstalledService> services = framework.clusterServices();
         return format(
                 options.isJson()
-                        ? status -> ServicesText.json(services, status).text()
+                        ? status -> ServicesText.json(services, status)
                         : status -> ServicesText.of(services, status)
                                 .text(Screen.of(session).colours()));
     }

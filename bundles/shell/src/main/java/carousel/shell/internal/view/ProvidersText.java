@@ -1,17 +1,16 @@
 package carousel.shell.internal.view;
 
+import carousel.api.internal.providers.ProviderStatus;
 import carousel.api.knet.LinkStatus;
 import carousel.api.node.NodeStatus;
-import carousel.api.providers.ProviderStatus;
 import carousel.shell.internal.view.Provider.Kind;
 import carousel.text.Colour;
-import carousel.text.Json.JsonObject;
 import carousel.text.Printable;
 import carousel.text.TextTable;
+import carousel.text.json.Json;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Locale;
 import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -35,10 +34,6 @@ final class ProvidersText {
 
         Use(String label) {
             this.label = label;
-        }
-
-        String jsonName() {
-            return name().toLowerCase(Locale.ROOT);
         }
     }
 
@@ -78,28 +73,33 @@ final class ProvidersText {
     }
 
     /** Formats the providers as JSON. The entry of a missing provider has no bundle fields. */
-    static JsonObject json(List<Provider> providers, List<ProviderStatus> chosen, @Nullable NodeStatus status) {
-        return new JsonObject()
-                .with(
-                        "providers",
-                        rows(providers, chosen, status).stream()
-                                .map(ProvidersText::json)
-                                .toList());
+    static String json(
+            List<Provider> providers,
+            List<ProviderStatus> chosen,
+            @Nullable NodeStatus status,
+            List<DeployedBundle> deployed) {
+        record Listing(List<Object> providers, List<DeployedBundle> deployed) {}
+        return Json.text(new Listing(
+                rows(providers, chosen, status).stream()
+                        .map(ProvidersText::json)
+                        .toList(),
+                deployed));
     }
 
-    private static JsonObject json(Row row) {
-        JsonObject json = new JsonObject()
-                .with("kind", row.kind.title())
-                .with("name", row.name)
-                .with("use", row.use.jsonName());
+    private static Object json(Row row) {
+        record Named(Kind kind, String name, Use use) {}
+        record Source(String bundle, String version, long bundleId, String bundleState, String reasonUnused) {}
         Provider provider = row.provider;
-        return provider == null
-                ? json
-                : json.with("bundle", provider.bundle())
-                        .with("version", provider.version())
-                        .with("bundle_id", provider.bundleId())
-                        .with("bundle_state", provider.state())
-                        .with("reason_unused", row.reasonUnused);
+        return Json.merge(
+                new Named(row.kind, row.name, row.use),
+                provider == null
+                        ? null
+                        : new Source(
+                                provider.bundle(),
+                                provider.version(),
+                                provider.bundleId(),
+                                provider.state(),
+                                row.reasonUnused));
     }
 
     /** Says why deployed bundles' providers are unused. Returns an empty string if there are none. */

@@ -1,15 +1,15 @@
 package carousel.shell.internal.view;
 
+import carousel.api.internal.NodeNames;
 import carousel.api.node.Node;
-import carousel.api.node.NodeNames;
 import carousel.api.totem.QuarantinedNode;
 import carousel.shell.internal.command.Responses;
 import carousel.shell.internal.command.Usage;
-import carousel.text.Json.JsonObject;
 import carousel.text.Printable;
 import carousel.text.TextTable;
 import carousel.text.command.CommandFailure;
 import carousel.text.command.CommandLine;
+import carousel.text.json.Json;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -89,28 +89,25 @@ public final class QuarantineCommand {
             table.row(
                     id(entry),
                     names.getOrDefault(entry.nodeId(), "-"),
-                    reason(entry),
+                    entry.reason().name().toLowerCase(Locale.ROOT),
                     (entry.remainingMillis() + 999) / 1000);
         }
         return table.toString();
     }
 
     private static String json(String member, List<QuarantinedNode> nodes, Map<Integer, String> names) {
-        List<JsonObject> entries = nodes.stream()
-                .map(entry -> new JsonObject()
-                        .withNode("node_id", entry.nodeId())
-                        .with("name", names.getOrDefault(entry.nodeId(), ""))
-                        .with("reason", reason(entry))
-                        .with("remaining_ms", entry.remainingMillis()))
+        record Entry(long nodeId, String name, QuarantinedNode.Reason reason, long remainingMs) {}
+        List<Entry> entries = nodes.stream()
+                .map(entry -> new Entry(
+                        Integer.toUnsignedLong(entry.nodeId()),
+                        names.getOrDefault(entry.nodeId(), ""),
+                        entry.reason(),
+                        entry.remainingMillis()))
                 .toList();
-        return new JsonObject().with(member, entries).text();
+        return Json.text(Map.of(member, entries));
     }
 
     private static String id(QuarantinedNode entry) {
         return Integer.toUnsignedString(entry.nodeId());
-    }
-
-    private static String reason(QuarantinedNode entry) {
-        return entry.reason().name().toLowerCase(Locale.ROOT);
     }
 }

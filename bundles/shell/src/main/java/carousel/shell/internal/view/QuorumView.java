@@ -1,16 +1,23 @@
 package carousel.shell.internal.view;
 
+import carousel.api.internal.NodeSnapshot;
 import carousel.api.quorum.Quorum;
 import carousel.api.quorum.QuorumState;
 import carousel.api.quorum.Votequorum;
 import carousel.api.quorum.VotequorumInfo;
 import carousel.shell.internal.command.Responses;
-import carousel.text.Json.JsonObject;
+import carousel.text.json.Json;
 import org.jspecify.annotations.Nullable;
 
 /** A snapshot of the quorum state. The votes are null unless votequorum is in use. */
 record QuorumView(QuorumState state, @Nullable VotequorumInfo votes) {
     private static final int TIMEOUT_SECONDS = 1;
+
+    /** Returns null if the node has no quorum service. */
+    static @Nullable QuorumView of(NodeSnapshot node) {
+        QuorumState state = node.quorum();
+        return state == null ? null : new QuorumView(state, node.votes());
+    }
 
     /** Takes a snapshot. Returns null if there is no quorum service. */
     static @Nullable QuorumView of(@Nullable Quorum quorum, @Nullable Votequorum votequorum)
@@ -40,13 +47,11 @@ record QuorumView(QuorumState state, @Nullable VotequorumInfo votes) {
                         + votes.quorum() + " needed";
     }
 
-    JsonObject json() {
-        JsonObject json = new JsonObject().with("provided", state.provided()).with("quorate", state.quorate());
-        if (votes != null) {
-            json.with("expected_votes", votes.node().expectedVotes())
-                    .with("total_votes", votes.totalVotes())
-                    .with("quorum", votes.quorum());
-        }
-        return json;
+    Object json() {
+        record State(boolean provided, boolean quorate) {}
+        record Votes(long expectedVotes, long totalVotes, long quorum) {}
+        return Json.merge(
+                new State(state.provided(), state.quorate()),
+                votes == null ? null : new Votes(votes.node().expectedVotes(), votes.totalVotes(), votes.quorum()));
     }
 }

@@ -1,14 +1,17 @@
 package carousel.shell.internal.view;
 
-import carousel.api.diagnosis.ProblemSource;
+import carousel.api.internal.NodeNames;
 import carousel.api.internal.ParentStatus;
+import carousel.api.internal.ServiceReport;
+import carousel.api.internal.maintenance.MaintenanceState;
 import carousel.api.node.Node;
 import carousel.api.node.NodeStatus;
 import carousel.shell.internal.command.Responses;
 import carousel.shell.internal.command.Usage;
 import carousel.text.command.CommandFailure;
 import carousel.text.command.CommandLine;
-import java.util.List;
+import carousel.text.json.Json;
+import java.util.Collections;
 import org.apache.felix.service.command.Descriptor;
 import org.jspecify.annotations.Nullable;
 import org.osgi.service.component.annotations.Component;
@@ -33,7 +36,7 @@ public final class RingCommand {
             target = "(carousel.problems=file)",
             cardinality = ReferenceCardinality.OPTIONAL,
             policyOption = ReferencePolicyOption.GREEDY)
-    volatile @Nullable ProblemSource fileProblems;
+    volatile ServiceReport.@Nullable Source fileProblems;
 
     @Descriptor(Usage.RING)
     public String ring(@Descriptor("options") String[] arguments) throws CommandFailure, InterruptedException {
@@ -44,18 +47,21 @@ public final class RingCommand {
         NodeStatus status = Responses.status(node);
         ParentStatus parent = ParentView.of(satellite);
         return options.isJson()
-                ? ParentView.addTo(RingText.json(status), parent).text()
+                ? Json.text(Json.merge(RingText.json(status), ParentView.json(parent)))
                 : RingText.of(status, parent) + satelliteFileWarning(status);
     }
 
     /** A ring member with a satellite's file looks healthy. It is always alone, so other nodes skip the check. */
     private String satelliteFileWarning(NodeStatus status) throws InterruptedException {
-        ProblemSource source = fileProblems;
+        ServiceReport.Source source = fileProblems;
         if (source == null || status.ring().members().size() != 1) {
             return "";
         }
-        return Responses.optional(source.problems().toCompletableFuture(), Responses.TIMEOUT_SECONDS)
-                .orElse(List.of())
+        ServiceReport.Query query = new ServiceReport.Query(
+                status.nodeId(), NodeNames.of(status), Collections.emptySortedMap(), MaintenanceState.NONE, false);
+        return Responses.optional(source.report(query), Responses.TIMEOUT_SECONDS)
+                .orElse(ServiceReport.NONE)
+                .own()
                 .stream()
                 .filter(problem -> problem.kind().equals("satellite_file"))
                 .map(problem -> "\nWarning: " + problem.message() + " " + problem.advice())

@@ -3,15 +3,34 @@ package carousel.shell.internal.view;
 import carousel.api.internal.ParentStatus;
 import carousel.api.knet.DropReason;
 import carousel.api.node.NodeStatus;
+import carousel.api.totem.RingState;
 import carousel.api.totem.RingStatus;
-import carousel.text.Json.JsonObject;
 import carousel.text.Printable;
-import java.util.Locale;
+import java.util.List;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Formats the ring's state and the node's connection problems as text or JSON. */
 final class RingText {
+    record RingJson(
+            String cluster,
+            long nodeId,
+            String nodeName,
+            RingState state,
+            String ringId,
+            List<Member> members,
+            boolean synchronised,
+            long highDelivered,
+            long messagesSent,
+            long messagesDelivered,
+            long retransmissions,
+            long tokensReceived,
+            long tokenLosses,
+            long datagramsDropped,
+            long notAuthenticated) {}
+
+    record Member(long nodeId, String name) {}
+
     private RingText() {}
 
     /** @param parent null on a ring member */
@@ -44,30 +63,28 @@ final class RingText {
         return text.toString().stripTrailing() + LinksText.problems(status.links());
     }
 
-    static JsonObject json(NodeStatus status) {
+    static RingJson json(NodeStatus status) {
         RingStatus ring = status.ring();
-        return new JsonObject()
-                .with("cluster", status.clusterName())
-                .withNode("node_id", status.nodeId())
-                .with("node_name", status.nodeName())
-                .with("state", ring.state().name().toLowerCase(Locale.ROOT))
-                .with("ring_id", ring.ring().toString())
-                .with(
-                        "members",
-                        ring.members().stream()
-                                .map(id -> new JsonObject()
-                                        .withNode("node_id", id)
-                                        .with("name", status.nodeNames().getOrDefault(id, "")))
-                                .toList())
-                .with("synchronised", status.synchronised())
-                .with("high_delivered", ring.highDelivered())
-                .with("messages_sent", ring.messagesSent())
-                .with("messages_delivered", ring.messagesDelivered())
-                .with("retransmissions", ring.retransmissions())
-                .with("tokens_received", ring.tokensReceived())
-                .with("token_losses", ring.tokenLosses())
-                .with("datagrams_dropped", datagramsDropped(status))
-                .with("not_authenticated", status.knet().dropped(DropReason.NOT_AUTHENTIC));
+        List<Member> members = ring.members().stream()
+                .map(id -> new Member(
+                        Integer.toUnsignedLong(id), status.nodeNames().getOrDefault(id, "")))
+                .toList();
+        return new RingJson(
+                status.clusterName(),
+                Integer.toUnsignedLong(status.nodeId()),
+                status.nodeName(),
+                ring.state(),
+                ring.ring().toString(),
+                members,
+                status.synchronised(),
+                ring.highDelivered(),
+                ring.messagesSent(),
+                ring.messagesDelivered(),
+                ring.retransmissions(),
+                ring.tokensReceived(),
+                ring.tokenLosses(),
+                datagramsDropped(status),
+                status.knet().dropped(DropReason.NOT_AUTHENTIC));
     }
 
     /** Returns the number of packets that the link layer or the ring protocol dropped as invalid. */

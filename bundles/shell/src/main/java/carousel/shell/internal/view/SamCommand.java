@@ -2,9 +2,9 @@ package carousel.shell.internal.view;
 
 import carousel.api.config.ClusterConfiguration;
 import carousel.api.internal.ApplicationStops;
-import carousel.api.maintenance.Maintenance;
+import carousel.api.internal.NodeNames;
+import carousel.api.internal.maintenance.Maintenance;
 import carousel.api.node.Node;
-import carousel.api.node.NodeNames;
 import carousel.api.sam.ApplicationStatus;
 import carousel.api.sam.Sam;
 import carousel.shell.internal.command.Responses;
@@ -78,7 +78,7 @@ public final class SamCommand {
         List<ApplicationStatus> applications = Responses.await(service.applications(), Responses.NO_RESPONSE);
         if (line.subcommand().equals("list")) {
             return line.isJson()
-                    ? SamText.json(applications).text()
+                    ? SamText.json(applications)
                     : SamText.of(
                             applications, configuration().map(NodeNames::of).orElse(NodeNames.NONE));
         }

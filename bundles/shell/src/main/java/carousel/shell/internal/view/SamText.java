@@ -1,17 +1,32 @@
 package carousel.shell.internal.view;
 
-import carousel.api.node.NodeNames;
+import carousel.api.internal.NodeNames;
 import carousel.api.sam.ApplicationStatus;
 import carousel.api.sam.ApplicationStatus.State;
 import carousel.api.sam.DiskStatus;
 import carousel.api.sam.SingletonStatus;
-import carousel.text.Json.JsonObject;
 import carousel.text.TextTable;
+import carousel.text.json.Json;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 
 /** Formats the supervised applications as a table or as JSON. */
 final class SamText {
+    private record ApplicationJson(
+            String name,
+            State state,
+            int instance,
+            long processId,
+            long supervisorId,
+            long restarts,
+            String lastFailure,
+            String user,
+            boolean singleton) {}
+
+    private record SingletonJson(
+            long owner, long fencingToken, String waitReason, SingletonStatus.Phase phase, List<DiskStatus> disks) {}
+
     private SamText() {}
 
     static String of(List<ApplicationStatus> applications, NodeNames names) {
@@ -51,39 +66,32 @@ final class SamText {
                         : " with fencing token " + singleton.fencingToken() + ".");
     }
 
-    static JsonObject json(List<ApplicationStatus> applications) {
-        return new JsonObject()
-                .with("applications", applications.stream().map(SamText::json).toList());
+    static String json(List<ApplicationStatus> applications) {
+        return Json.text(
+                Map.of("applications", applications.stream().map(SamText::json).toList()));
     }
 
-    private static JsonObject json(ApplicationStatus application) {
+    private static Object json(ApplicationStatus application) {
         SingletonStatus singleton = application.singleton();
-        JsonObject json = new JsonObject()
-                .with("name", application.name())
-                .with("state", state(application))
-                .with("instance", application.instance())
-                .with("process_id", application.processId())
-                .with("supervisor_id", application.supervisorId())
-                .with("restarts", application.restarts())
-                .with("last_failure", application.lastFailure())
-                .with("user", application.user())
-                .with("singleton", singleton != null);
-        return singleton == null
-                ? json
-                : json.with("owner", Integer.toUnsignedLong(singleton.ownerNodeId()))
-                        .with("fencing_token", singleton.fencingToken())
-                        .with("wait_reason", singleton.waitReason())
-                        .with("phase", singleton.phase().label())
-                        .with(
-                                "disks",
-                                application.disks().stream().map(SamText::json).toList());
-    }
-
-    private static JsonObject json(DiskStatus disk) {
-        return new JsonObject()
-                .with("device", disk.device())
-                .with("protection", disk.protection().label())
-                .with("detail", disk.detail());
+        return Json.merge(
+                new ApplicationJson(
+                        application.name(),
+                        application.displayedState(),
+                        application.instance(),
+                        application.processId(),
+                        application.supervisorId(),
+                        application.restarts(),
+                        application.lastFailure(),
+                        application.user(),
+                        singleton != null),
+                singleton == null
+                        ? null
+                        : new SingletonJson(
+                                Integer.toUnsignedLong(singleton.ownerNodeId()),
+                                singleton.fencingToken(),
+                                singleton.waitReason(),
+                                singleton.phase(),
+                                application.disks()));
     }
 
     /** Returns the state for people, to whom "standby" is the maintenance mode and "running" means healthy. */
@@ -94,10 +102,6 @@ final class SamText {
         }
         return application.state() == State.STANDBY
                 ? "idle"
-                : state(application).replace('_', ' ');
-    }
-
-    private static String state(ApplicationStatus application) {
-        return application.displayedState().name().toLowerCase(Locale.ROOT);
+                : application.displayedState().name().toLowerCase(Locale.ROOT).replace('_', ' ');
     }
 }

@@ -1,16 +1,18 @@
 package carousel.shell.internal.view;
 
-import carousel.api.diagnosis.ClusterHealth;
-import carousel.api.diagnosis.Problem;
+import carousel.api.internal.NodeSnapshot;
 import carousel.api.internal.ParentStatus;
+import carousel.api.internal.diagnosis.Problem;
 import carousel.shell.internal.command.Responses;
-import carousel.text.Json.JsonObject;
 import carousel.text.Printable;
 import carousel.text.command.CommandFailure;
 import carousel.text.command.CommandLine;
 import carousel.text.command.ToolOutput;
 import carousel.text.health.ProblemFormat;
+import carousel.text.health.ProblemJson;
+import carousel.text.json.Json;
 import java.util.List;
+import java.util.Map;
 import org.apache.felix.service.command.Descriptor;
 import org.jspecify.annotations.Nullable;
 import org.osgi.service.component.annotations.Component;
@@ -47,11 +49,13 @@ public final class SatelliteStatusCommand {
     /** The results of a Nagios plugin, by exit status. */
     private static final List<String> LEVELS = List.of("OK", "WARNING", "CRITICAL");
 
+    private record Verdict(String check, String summary) {}
+
     @Reference(cardinality = ReferenceCardinality.OPTIONAL, policyOption = ReferencePolicyOption.GREEDY)
     volatile ParentStatus.@Nullable Source satellite;
 
     @Reference(cardinality = ReferenceCardinality.OPTIONAL, policyOption = ReferencePolicyOption.GREEDY)
-    volatile @Nullable ClusterHealth health;
+    volatile NodeSnapshot.@Nullable Source snapshots;
 
     @Descriptor(USAGE)
     public void cluster(@Descriptor("options") String[] arguments) throws CommandFailure, InterruptedException {
@@ -61,20 +65,22 @@ public final class SatelliteStatusCommand {
             output.line(USAGE);
             return;
         }
-        List<Problem> problems = Responses.await(Responses.running(health).report(), Responses.NO_RESPONSE)
+        List<Problem> problems = Responses.await(Responses.running(snapshots).take(), Responses.NO_RESPONSE)
                 .problems();
         ParentStatus parent = Responses.running(satellite).parentStatus();
-        JsonObject json = ParentView.addTo(new JsonObject(), parent).with("problems", ProblemFormat.json(problems));
+        Object json = options.isJson()
+                ? Json.merge(ParentView.json(parent), Map.of("problems", ProblemJson.of(problems)))
+                : null;
         if (options.has("--check")) {
-            check(parent, problems.stream().filter(Problem::isFault).toList(), options.isJson() ? json : null, output);
-        } else if (options.isJson()) {
-            output.line(json.text());
+            check(parent, problems.stream().filter(Problem::isFault).toList(), json, output);
+        } else if (json != null) {
+            output.line(Json.text(json));
         } else {
             output.line("Parent    " + Printable.of(parent.describe()) + "\n\n" + ProblemFormat.text(problems));
         }
     }
 
-    private static void check(ParentStatus parent, List<Problem> faults, @Nullable JsonObject json, ToolOutput output)
+    private static void check(ParentStatus parent, List<Problem> faults, @Nullable Object json, ToolOutput output)
             throws CommandFailure {
         long critical = faults.stream()
                 .filter(fault -> fault.severity() == Problem.Severity.CRITICAL)
@@ -87,9 +93,7 @@ public final class SatelliteStatusCommand {
                                 ? "There are no faults."
                                 : faults.get(0).message());
         if (json != null) {
-            output.line(json.with("check", LEVELS.get(status))
-                    .with("summary", summary)
-                    .text());
+            output.line(Json.text(Json.merge(json, new Verdict(LEVELS.get(status), summary))));
         } else {
             output.line("CAROUSEL " + LEVELS.get(status) + " - " + plain(summary) + " | critical=" + critical
                     + " warning=" + (faults.size() - critical));

@@ -2,12 +2,11 @@ package carousel.shell.internal.view;
 
 import carousel.api.node.NodeStatus;
 import carousel.text.Colour;
-import carousel.text.Json.JsonObject;
 import carousel.text.TextTable;
+import carousel.text.json.Json;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -31,13 +30,18 @@ final class ServicesText {
         State(String label) {
             this.label = label;
         }
-
-        String jsonName() {
-            return name().toLowerCase(Locale.ROOT);
-        }
     }
 
     private record Row(InstalledService service, State state) {}
+
+    private record ServiceJson(
+            @Nullable Integer id,
+            String name,
+            @Nullable String description,
+            State state,
+            String bundle,
+            String version,
+            long bundleId) {}
 
     private ServicesText() {}
 
@@ -69,27 +73,22 @@ final class ServicesText {
     }
 
     /** Formats the services as JSON. An unregistered service has no id and no description. */
-    static JsonObject json(List<InstalledService> services, @Nullable NodeStatus status) {
-        return new JsonObject()
-                .with(
-                        "services",
-                        rows(services, status).stream().map(ServicesText::json).toList());
+    static String json(List<InstalledService> services, @Nullable NodeStatus status) {
+        return Json.text(Map.of(
+                "services",
+                rows(services, status).stream().map(ServicesText::json).toList()));
     }
 
-    private static JsonObject json(Row row) {
+    private static ServiceJson json(Row row) {
         InstalledService service = row.service;
-        JsonObject json = new JsonObject();
-        if (service.id() != InstalledService.UNKNOWN) {
-            json.with("id", service.id());
-        }
-        json.with("name", service.name());
-        if (!service.description().isEmpty()) {
-            json.with("description", service.description());
-        }
-        return json.with("state", row.state.jsonName())
-                .with("bundle", service.bundle())
-                .with("version", service.version())
-                .with("bundle_id", service.bundleId());
+        return new ServiceJson(
+                service.id() == InstalledService.UNKNOWN ? null : service.id(),
+                service.name(),
+                service.description().isEmpty() ? null : service.description(),
+                row.state,
+                service.bundle(),
+                service.version(),
+                service.bundleId());
     }
 
     private static List<Row> rows(List<InstalledService> services, @Nullable NodeStatus status) {

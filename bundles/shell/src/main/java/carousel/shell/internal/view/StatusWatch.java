@@ -121,7 +121,7 @@ final class StatusWatch {
 
     private void show(Snapshot now, @Nullable Snapshot before) throws CommandFailure {
         if (options.json()) {
-            output.line(WatchText.json(now).line());
+            output.line(WatchText.json(now));
         } else if (screen.isTerminal()) {
             draw(WatchText.page(now, before, zone, screen.colours()));
         } else {

@@ -6,9 +6,9 @@ import carousel.api.node.NodeStatus;
 import carousel.api.totem.RingState;
 import carousel.api.totem.RingStatus;
 import carousel.text.Colour;
-import carousel.text.Json.JsonObject;
 import carousel.text.Printable;
 import carousel.text.TextTable;
+import carousel.text.json.Json;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
@@ -64,16 +64,19 @@ final class WatchText {
     }
 
     /** Formats a snapshot as JSON, with counters instead of rates. */
-    static JsonObject json(Snapshot now) {
+    static String json(Snapshot now) {
+        record Line(
+                Instant time,
+                RingText.RingJson ring,
+                @Nullable Object quorum,
+                List<LinksText.LinkJson> links) {}
         NodeStatus status = now.status();
-        JsonObject json = new JsonObject()
-                .with("time", now.time().truncatedTo(ChronoUnit.MILLIS).toString())
-                .with("ring", RingText.json(status));
         QuorumView quorum = now.quorum();
-        if (quorum != null) {
-            json.with("quorum", quorum.json());
-        }
-        return json.with("links", LinksText.list(status, status.links()));
+        return Json.line(new Line(
+                now.time().truncatedTo(ChronoUnit.MILLIS),
+                RingText.json(status),
+                quorum == null ? null : quorum.json(),
+                LinksText.json(status, status.links())));
     }
 
     private List<String> lines(ZoneId zone) {

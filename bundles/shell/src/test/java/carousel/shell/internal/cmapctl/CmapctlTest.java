@@ -113,6 +113,17 @@ class CmapctlTest {
         assertEquals(16, writes.getFirst() >> 10);
     }
 
+    @ParameterizedTest
+    @CsvSource({"32", "33", "64", "70"})
+    void printsManyKeysAsOneJsonObject(int count) throws Exception {
+        List<String> members = new ArrayList<>();
+        for (int i = 100; i < 100 + count; i++) {
+            cmap.icmap.put("many." + i, CmapValue.unsigned32(i));
+            members.add("  \"many.%d\": {\"type\": \"u32\", \"value\": %d}".formatted(i, i));
+        }
+        prints("{\n" + String.join(",\n", members) + "\n}\n", "--json", "many.");
+    }
+
     @Test
     void printsKeysInCorosyncsFormat() throws Exception {
         prints(
@@ -238,7 +249,7 @@ class CmapctlTest {
                   "test.d": {"type": "dbl", "value": 2.25},
                   "test.f": {"type": "flt", "value": 1.5},
                   "test.one": {"type": "u16", "value": 77},
-                  "test.s": {"type": "str", "value": "a \\"b\\"\\u000a"}
+                  "test.s": {"type": "str", "value": "a \\"b\\"\\n"}
                 }
                 """, "--json", "test.");
         prints("{\n  \"test.one\": {\"type\": \"u16\", \"value\": 77}\n}\n", "-g", "test.one", "--json");

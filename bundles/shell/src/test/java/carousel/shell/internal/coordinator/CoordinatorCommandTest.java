@@ -3,9 +3,10 @@ package carousel.shell.internal.coordinator;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import carousel.api.diagnosis.Problem;
+import carousel.api.internal.diagnosis.Problem;
+import carousel.itest.doubles.Reports;
 import carousel.shell.internal.support.TestShell;
-import carousel.text.command.CallerDirectory;
+import carousel.text.command.Caller;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.util.ArrayList;
@@ -143,7 +144,7 @@ public class CoordinatorCommandTest {
 
     CoordinatorCommandTest() {
         shell.processor.addCommand("carousel", command, "coordinator");
-        shell.session.put(CallerDirectory.VARIABLE, "/caller");
+        shell.session.put(Caller.DIRECTORY, "/caller");
     }
 
     private void open(String group, int index, String state) throws JMException {
@@ -192,8 +193,7 @@ public class CoordinatorCommandTest {
         open("office", 2, "JOINING");
         open("old", 1, "CLOSED");
         open("shop", 1, "FAILED");
-        List<Problem> problems =
-                new CoordinatorProblems().problems().toCompletableFuture().join();
+        List<Problem> problems = Reports.problemsOf(new CoordinatorProblems());
         assertEquals(
                 List.of("WARNING coordinator_down office 2", "CRITICAL coordinator_down shop"),
                 problems.stream()

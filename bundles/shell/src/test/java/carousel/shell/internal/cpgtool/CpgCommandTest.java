@@ -84,12 +84,12 @@ class CpgCommandTest {
         assertEquals(List.of("join chat", "leave chat"), cpg.events);
     }
 
-    @Test
-    void watchPrintsMessagesAndChangesUntilTheCount() throws Exception {
+    /** Watches the group while two other sessions send one message each, and returns the output. */
+    private List<String> watchTwoMessages(boolean isJson) throws Exception {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         CompletableFuture<Void> watch = CompletableFuture.runAsync(() -> {
             try {
-                new GroupWatch(cpg, "chat", 2, false).run(new PrintStream(bytes, true, StandardCharsets.US_ASCII));
+                new GroupWatch(cpg, "chat", 2, isJson).run(new PrintStream(bytes, true, StandardCharsets.US_ASCII));
             } catch (CommandFailure | InterruptedException e) {
                 throw new IllegalStateException(e);
             }
@@ -100,6 +100,19 @@ class CpgCommandTest {
         run("send", "chat", "one");
         run("send", "chat", "zw\u00f6lf\u001b");
         watch.get(10, TimeUnit.SECONDS);
+        return bytes.toString(StandardCharsets.UTF_8).lines().toList();
+    }
+
+    @Test
+    void watchPrintsOneJsonObjectPerEvent() throws Exception {
+        assertEquals("""
+                {"event": "message", "sender": {"node_id": 1, "process_id": 101}, "text": "one"}
+                {"event": "members", "members": [{"node_id": 1, "process_id": 100}], "joined": [], \
+                "left": [{"node_id": 1, "process_id": 101, "reason": "LEAVE"}]}""", String.join("\n", watchTwoMessages(true).subList(2, 4)));
+    }
+
+    @Test
+    void watchPrintsMessagesAndChangesUntilTheCount() throws Exception {
         assertEquals(
                 List.of(
                         "members 1:100, joined 1:100 (JOIN)",
@@ -108,7 +121,7 @@ class CpgCommandTest {
                         "members 1:100, left 1:101 (LEAVE)",
                         "members 1:100 1:102, joined 1:102 (JOIN)",
                         "message from 1:102: zw\u00f6lf\\x1b"),
-                bytes.toString(StandardCharsets.UTF_8).lines().toList());
+                watchTwoMessages(false));
         assertTrue(cpg.sessions.isEmpty());
     }
 

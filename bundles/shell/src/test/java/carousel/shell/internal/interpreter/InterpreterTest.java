@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
+import java.util.function.IntSupplier;
 import java.util.stream.Stream;
 import org.apache.felix.service.command.Descriptor;
 import org.junit.jupiter.api.AfterEach;
@@ -31,6 +32,10 @@ class InterpreterTest {
             throw new CommandFailure(7, "Sold out.");
         }
 
+        public void close() throws ShopClosed {
+            throw new ShopClosed();
+        }
+
         public void watch() throws InterruptedException {
             System.out.println("first\n".repeat(1000));
             new CountDownLatch(1).await();
@@ -38,6 +43,19 @@ class InterpreterTest {
 
         public String sort() {
             return "the shop's own";
+        }
+    }
+
+    public static final class ShopClosed extends Exception implements IntSupplier {
+        private static final long serialVersionUID = 1L;
+
+        ShopClosed() {
+            super("Closed.");
+        }
+
+        @Override
+        public int getAsInt() {
+            return 9;
         }
     }
 
@@ -56,6 +74,12 @@ class InterpreterTest {
         shell.prints("echo -n --- a -b", "--- a -b");
         shell.prints("y = (price 3); echo $y # comment", "3 \u20ac\n");
         shell.prints("each [1 2] { price $it } | tail -1", "2 \u20ac\n");
+    }
+
+    @Test
+    void exceptionThatSuppliesAnIntSetsTheExitStatus() throws Exception {
+        shell.processor.addCommand("shop", new Shop(), "close");
+        assertEquals(new TestShell.Outcome(9, "", "Closed."), shell.run("shop:close"));
     }
 
     @Test

@@ -3,7 +3,7 @@ package carousel.shell.internal.log;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import carousel.api.cmap.CmapValue;
-import carousel.api.log.RecentLog;
+import carousel.api.internal.log.RecentLog;
 import carousel.itest.doubles.FakeCmap;
 import carousel.shell.internal.command.Services;
 import carousel.shell.internal.support.TestShell;

@@ -2,7 +2,6 @@ package carousel.shell.internal.support;
 
 import carousel.api.CorosyncException;
 import carousel.api.CorosyncStatus;
-import carousel.api.cpg.Cpg;
 import carousel.api.cpg.CpgSession;
 import carousel.api.cpg.GroupChange;
 import carousel.api.cpg.GroupListener;
@@ -10,6 +9,8 @@ import carousel.api.cpg.GroupMember;
 import carousel.api.cpg.GroupName;
 import carousel.api.cpg.JoinRequest;
 import carousel.api.cpg.RingListener;
+import carousel.itest.doubles.PartialCpg;
+import carousel.itest.doubles.PartialSession;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -20,7 +21,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 
 /** Single-threaded process groups of one node. Messages are delivered immediately. */
-public final class FakeCpg implements Cpg {
+public final class FakeCpg implements PartialCpg {
     public final List<Session> sessions = new ArrayList<>();
     public final List<String> events = new ArrayList<>();
     public boolean refusing;
@@ -70,7 +71,7 @@ public final class FakeCpg implements Cpg {
         throw new UnsupportedOperationException("no tool follows the ring");
     }
 
-    public final class Session implements CpgSession {
+    public final class Session implements PartialSession {
         final String group;
         public final GroupListener listener;
         final GroupMember self;

@@ -3,11 +3,12 @@ package carousel.shell.internal.support;
 import carousel.api.config.ClusterConfiguration;
 import carousel.api.node.Node;
 import carousel.api.node.NodeStatus;
+import carousel.itest.doubles.PartialNode;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /** A node that provides only its status. */
-public record FakeNode(Supplier<CompletableFuture<NodeStatus>> source) implements Node {
+public record FakeNode(Supplier<CompletableFuture<NodeStatus>> source) implements PartialNode {
     public static Node of(NodeStatus status) {
         return new FakeNode(() -> CompletableFuture.completedFuture(status));
     }

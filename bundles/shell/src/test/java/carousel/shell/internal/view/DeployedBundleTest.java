@@ -20,8 +20,8 @@ class DeployedBundleTest {
                                 "1.2.0",
                                 48,
                                 "active",
-                                "file:/deploy/savings.jar",
                                 Instant.parse("2026-01-02T03:04:05Z"),
+                                "file:/deploy/savings.jar",
                                 "its component a waits for the configuration a")),
                         ZoneOffset.UTC));
     }

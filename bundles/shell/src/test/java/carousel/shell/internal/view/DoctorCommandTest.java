@@ -5,9 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import carousel.api.config.ClusterConfiguration;
-import carousel.api.diagnosis.Diagnosis;
-import carousel.api.diagnosis.HealthReport;
-import carousel.api.diagnosis.Problem;
+import carousel.api.internal.diagnosis.Problem;
 import carousel.api.knet.ConnectivityView;
 import carousel.api.knet.KnetStatistics;
 import carousel.api.knet.NodeReport;
@@ -16,13 +14,14 @@ import carousel.api.knet.PathState;
 import carousel.api.knet.PeerKind;
 import carousel.api.knet.PeerReport;
 import carousel.api.knet.Route;
-import carousel.api.node.Node;
 import carousel.api.node.NodeStatus;
 import carousel.api.totem.FailoverStatus;
 import carousel.api.totem.QuarantinedNode;
 import carousel.api.totem.RingId;
 import carousel.api.totem.RingState;
 import carousel.api.totem.RingStatus;
+import carousel.itest.doubles.PartialNode;
+import carousel.itest.doubles.Snapshots;
 import carousel.shell.internal.support.ToolRecorder;
 import carousel.shell.internal.support.ToolRecorder.Outcome;
 import carousel.text.command.CommandFailure;
@@ -34,7 +33,7 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 /** Tests the commands {@code doctor} and {@code quarantine} on node 1 of three. Only node 1 has a report. */
-class DoctorCommandTest implements Node {
+class DoctorCommandTest implements PartialNode {
     private final List<QuarantinedNode> quarantined = new ArrayList<>();
     private final List<Integer> released = new ArrayList<>();
     private final List<Problem> problems = new ArrayList<>();
@@ -98,7 +97,11 @@ class DoctorCommandTest implements Node {
 
     private Outcome doctor(String... arguments) throws InterruptedException {
         DoctorCommand command = new DoctorCommand();
-        command.health = () -> Diagnosis.of(this).thenApply(diagnosis -> HealthReport.of(diagnosis, problems));
+        Snapshots cluster = new Snapshots(status().join().nodeNames(), 1);
+        cluster.connectivity = connectivity().join();
+        cluster.failover = failoverStatus().join();
+        cluster.problems = problems;
+        command.snapshots = cluster;
         return ToolRecorder.record(output -> command.run(arguments, output));
     }
 

@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import carousel.api.cpg.GroupName;
 import carousel.api.totem.FailoverStatus;
 import carousel.api.totem.FailoverStatus.Mode;
 import carousel.api.totem.FailoverTimes;
@@ -14,7 +13,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 /** The configuration has a token timeout of 1000 ms, and a consensus timeout of 1200 ms. */
@@ -22,28 +20,27 @@ class FailoverViewTest {
     private static final Map<String, String> TOLERANT = Map.of("totem.failure_detection", "tolerant");
 
     private static FailoverView view(Mode mode, long evictionMillis, Map<String, String> keys) {
-        return view(mode, evictionMillis, keys, "other");
+        return view(mode, evictionMillis, keys, false);
     }
 
-    private static FailoverView view(Mode mode, long evictionMillis, Map<String, String> keys, String group) {
+    private static FailoverView view(Mode mode, long evictionMillis, Map<String, String> keys, boolean hasPacemaker) {
         Guarantee guarantee = mode == Mode.FAST ? Guarantee.LEASE : Guarantee.TIMEOUTS;
         FailoverTimes times = new FailoverTimes(guarantee, 1000, 2700, 2700, 0, 0);
         return new FailoverView(
                 new FailoverStatus(
                         mode, evictionMillis, List.of(), List.of(), List.of(), Map.of(), 0, List.of(), times),
                 KeyOnlyConfiguration.of(Path.of("corosync.conf"), keys),
-                Set.of(GroupName.of(group)));
+                hasPacemaker);
     }
 
     @Test
     void advisesCorosyncOnlyIfPacemakerRunsOnARingWithALease() {
-        FailoverView leased = view(Mode.FAST, 2200, TOLERANT, "crmd\0");
+        FailoverView leased = view(Mode.FAST, 2200, TOLERANT, true);
 
         assertTrue(leased.advice().orElseThrow().contains("set \"failure_detection: corosync\""));
         assertEquals(Optional.empty(), leased.choice());
         assertEquals(Optional.empty(), view(Mode.FAST, 2200, TOLERANT).advice());
-        assertEquals(
-                Optional.empty(), view(Mode.COROSYNC, 2200, Map.of(), "crmd\0").advice());
+        assertEquals(Optional.empty(), view(Mode.COROSYNC, 2200, Map.of(), true).advice());
     }
 
     @Test

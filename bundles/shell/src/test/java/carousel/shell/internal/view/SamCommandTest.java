@@ -6,9 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import carousel.api.CorosyncException;
 import carousel.api.CorosyncStatus;
-import carousel.api.diagnosis.Problem;
 import carousel.api.internal.ApplicationStops;
-import carousel.api.node.NodeNames;
+import carousel.api.internal.NodeNames;
+import carousel.api.internal.diagnosis.Problem;
 import carousel.api.sam.Application;
 import carousel.api.sam.ApplicationStatus;
 import carousel.api.sam.ApplicationStatus.State;
@@ -43,7 +43,7 @@ class SamCommandTest {
         @Override
         public CompletableFuture<List<ApplicationStatus>> applications() {
             return CompletableFuture.completedFuture(List.of(
-                    new ApplicationStatus("clock", State.RUNNING, 3, 77, 76, 2, "ended with status 1"),
+                    new ApplicationStatus("clock", State.RUNNING, 3, 77, 76, 2, "ended with status 1", "", null),
                     new ApplicationStatus(
                             "shop",
                             State.WAITING_FOR_QUORUM,
@@ -78,6 +78,16 @@ class SamCommandTest {
         @Override
         public CompletableFuture<Void> markFailed(String name) {
             return order("fail", name);
+        }
+
+        @Override
+        public CompletableFuture<Void> restart(String name) {
+            return order("restart", name);
+        }
+
+        @Override
+        public CompletableFuture<Void> takeOver(String name) {
+            throw new AssertionError("not asked for");
         }
     }
 
@@ -126,7 +136,7 @@ class SamCommandTest {
                 .withDisks(List.of(new DiskStatus("/dev/sdb", DiskStatus.Protection.RESERVATION, "not checked yet"))));
         String text = SamText.of(db, NodeNames.NONE);
         assertTrue(text.endsWith("\n  /dev/sdb is protected by: reservation (not checked yet)"), text);
-        assertTrue(SamText.json(db).text().contains("\"protection\": \"reservation\""));
+        assertTrue(SamText.json(db).contains("\"protection\": \"reservation\""));
     }
 
     @Test
@@ -135,7 +145,7 @@ class SamCommandTest {
         ApplicationStatus web = new ApplicationStatus("web", State.RUNNING, 1, 5, 4, 0, "", "", starting);
         String text = SamText.of(List.of(web), new NodeNames(Map.of(2, "node3")));
         assertTrue(text.contains("Singleton web is starting on node3") && !text.contains("run"), text);
-        assertTrue(SamText.json(List.of(web)).text().contains("\"state\": \"starting\""));
+        assertTrue(SamText.json(List.of(web)).contains("\"state\": \"starting\""));
     }
 
     @Test
@@ -193,7 +203,7 @@ class SamCommandTest {
             assertTrue(failure(words).startsWith("sam"), failure(words));
         }
         assertEquals("clock is restarted", run("restart", "clock"));
-        assertEquals(List.of("stop", "start", "fail", "stop", "start"), orders);
+        assertEquals(List.of("stop", "start", "fail", "restart"), orders);
     }
 
     @Test

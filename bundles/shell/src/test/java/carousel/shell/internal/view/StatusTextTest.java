@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import carousel.api.internal.providers.ProviderStatus;
 import carousel.api.knet.DropReason;
 import carousel.api.knet.DurationStatistics;
 import carousel.api.knet.KnetStatistics;
@@ -12,7 +13,6 @@ import carousel.api.knet.LinkStatus;
 import carousel.api.knet.TrafficStatistics;
 import carousel.api.node.Node;
 import carousel.api.node.NodeStatus;
-import carousel.api.providers.ProviderStatus;
 import carousel.api.totem.RingId;
 import carousel.api.totem.RingState;
 import carousel.api.totem.RingStatus;

@@ -4,53 +4,22 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import carousel.api.internal.providers.ProviderStatus;
 import carousel.api.node.NodeStatus;
-import carousel.api.providers.ProviderStatus;
 import carousel.shell.internal.command.Usage;
 import carousel.shell.internal.support.FakeNode;
 import carousel.shell.internal.view.Provider.Kind;
-import carousel.text.Json.JsonObject;
 import carousel.text.command.CommandFailure;
+import carousel.text.json.Json;
+import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
 /** Tests the JSON output and the arguments of the status commands. */
 class ViewJsonTest {
     private static final NodeStatus STATUS = StatusTextTest.status("lz4", "none");
-
-    @Test
-    void encodesStringsNumbersAndLists() {
-        JsonObject json = new JsonObject()
-                .with("text", "a\"b\\c\u001b\u00e4\ud83d\ude00")
-                .with("number", 1.5)
-                .with("endless", Double.POSITIVE_INFINITY)
-                .with("yes", true)
-                .withNode("node", -1)
-                .with("empty", List.of())
-                .with("flat", List.of(1, 2))
-                .with("things", List.of(new JsonObject().with("a", 1), new JsonObject()));
-        assertEquals("""
-                {
-                  "text": "a\\"b\\\\c\\u001b\u00e4\\ud83d\\ude00",
-                  "number": 1.5,
-                  "endless": "Infinity",
-                  "yes": true,
-                  "node": 4294967295,
-                  "empty": [],
-                  "flat": [1, 2],
-                  "things": [
-                    {"a": 1},
-                    {}
-                  ]
-                }""", json.text());
-        assertEquals(
-                "{\"a\": [{\"b\": 1}, {}]}",
-                new JsonObject()
-                        .with("a", List.of(new JsonObject().with("b", 1), new JsonObject()))
-                        .line());
-        assertEquals("{}", new JsonObject().text());
-    }
 
     @Test
     void ring() throws Exception {
@@ -91,7 +60,8 @@ class ViewJsonTest {
 
     @Test
     void links() {
-        String json = LinksText.json(STATUS, STATUS.links().subList(0, 1)).text();
+        String json =
+                Json.text(Map.of("links", LinksText.json(STATUS, STATUS.links().subList(0, 1))));
         assertEquals("""
                 {
                   "links": [
@@ -133,10 +103,10 @@ class ViewJsonTest {
     @Test
     void providers() {
         String json = ProvidersText.json(
-                        List.of(new Provider(Kind.TRANSPORT, "udp", "carousel.x", "1.0.0", 12, "active", true)),
-                        List.of(new ProviderStatus(Kind.TRANSPORT.namespace(), "udp", 12, "")),
-                        STATUS)
-                .text();
+                List.of(new Provider(Kind.TRANSPORT, "udp", "carousel.x", "1.0.0", 12, "active", true)),
+                List.of(new ProviderStatus(Kind.TRANSPORT.namespace(), "udp", 12, "")),
+                STATUS,
+                List.of(new DeployedBundle("orders", "1.2.0", 48, "active", Instant.EPOCH, "file:/o.jar", "")));
         assertEquals("""
                 {
                   "providers": [
@@ -145,6 +115,10 @@ class ViewJsonTest {
                     {"kind": "transport", "name": "sctp", "use": "missing"},
                     {"kind": "compression", "name": "lz4", "use": "missing"},
                     {"kind": "service", "name": "cpg", "use": "missing"}
+                  ],
+                  "deployed": [
+                    {"bundle": "orders", "version": "1.2.0", "bundle_id": 48, "bundle_state": "active", \
+                "since": "1970-01-01T00:00:00Z", "from": "file:/o.jar", "needs": ""}
                   ]
                 }""", json);
     }
@@ -167,8 +141,7 @@ class ViewJsonTest {
                 .toString()
                 .lines()
                 .noneMatch(line -> line.contains(" attached") && !line.contains("not attached")));
-        assertEquals(
-                """
+        assertEquals("""
                 {
                   "services": [
                     {"id": 2, "name": "cpg", "description": "closed process groups", "state": "attached", \
@@ -176,8 +149,6 @@ class ViewJsonTest {
                     {"name": "sam", "state": "no_service", "bundle": "carousel.service.sam", "version": "1.0.0", \
                 "bundle_id": 10}
                   ]
-                }""",
-                ServicesText.json(List.of(SERVICES.get(1), SERVICES.get(3)), STATUS)
-                        .text());
+                }""", ServicesText.json(List.of(SERVICES.get(1), SERVICES.get(3)), STATUS));
     }
 }
