@@ -1,8 +1,8 @@
 package carousel.deployment.internal;
 
-import carousel.api.diagnosis.Problem;
-import carousel.api.diagnosis.ProblemSource;
+import carousel.api.internal.ServiceReport;
 import carousel.api.node.Node;
+import carousel.api.process.DaemonThreads;
 import carousel.api.process.ThreadPools;
 import carousel.api.service.ClusterService;
 import carousel.common.log.Futures;
@@ -13,9 +13,11 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutorService;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.UnaryOperator;
 import java.util.jar.JarFile;
 import java.util.jar.Manifest;
@@ -42,14 +44,15 @@ import org.slf4j.LoggerFactory;
 /** Takes over the jars from FileInstall, which would remove a working bundle before it has read the new one. */
 @Component(
         configurationPolicy = ConfigurationPolicy.IGNORE,
-        service = {ArtifactInstaller.class, ArtifactListener.class, ProblemSource.class, JarInstaller.class},
+        service = {ArtifactInstaller.class, ArtifactListener.class, ServiceReport.Source.class},
         // FileInstall asks the listener with the highest ranking first.
         property = "service.ranking:Integer=1001",
         immediate = true)
 public final class JarInstaller
-        implements ArtifactInstaller, ProblemSource, SynchronousBundleListener, ServiceListener {
+        implements ArtifactInstaller, ServiceReport.Source, SynchronousBundleListener, ServiceListener {
     private static final Logger LOGGER = LoggerFactory.getLogger("MAIN");
     private static final String FILE_INSTALL = "org.apache.felix.fileinstall";
+    private static final long DEFAULT_POLL_MILLIS = 2000;
     private static final String NODE_OR_SERVICE =
             "(|(objectClass=" + Node.class.getName() + ")(objectClass=" + ClusterService.class.getName() + "))";
 
@@ -62,8 +65,10 @@ public final class JarInstaller
     /** Collects the files of the first scan, which FileInstall runs while it starts. Null at other times. Guarded by this. */
     private @Nullable List<File> firstScan;
 
-    /** Spares a node without deployed jars the search for conflicts. */
-    private volatile boolean hasSeenJar;
+    private final Thread poller = DaemonThreads.create("carousel-deployment", this::pollRewrittenJars);
+
+    /** Spares a node without deployed jars the polling, and the search for conflicts. */
+    private final AtomicBoolean hasSeenJar = new AtomicBoolean();
 
     /** @param check the launcher's signature check, which returns why a jar is rejected, or an empty string */
     @Activate
@@ -86,6 +91,7 @@ public final class JarInstaller
         context.removeBundleListener(this);
         context.removeServiceListener(this);
         retries.shutdown();
+        poller.interrupt();
     }
 
     @Override
@@ -118,7 +124,9 @@ public final class JarInstaller
             return;
         }
         rewritten.reading(file);
-        hasSeenJar = true;
+        if (!hasSeenJar.getAndSet(true)) {
+            DaemonThreads.startWhenPossible(poller);
+        }
         synchronized (this) {
             if (firstScan != null) {
                 firstScan.add(file);
@@ -139,10 +147,19 @@ public final class JarInstaller
         files.deleted(file);
     }
 
-    /** Deploys the changed jars that FileInstall misses. It reads the disk, but does not wait for a deployment. */
-    void scanForRewrittenJars() {
-        for (File file : rewritten.scan()) {
-            retries.execute(Futures.loggingFailure(LOGGER, "Deploying " + file, () -> redeploy(file)));
+    /** Deploys the changed jars that FileInstall misses, and polls as often as it does. */
+    private void pollRewrittenJars() {
+        String poll = Objects.requireNonNullElse(context.getProperty("felix.fileinstall.poll"), "");
+        long intervalMillis = poll.matches("[1-9][0-9]{0,8}") ? Long.parseLong(poll) : DEFAULT_POLL_MILLIS;
+        try {
+            while (!retries.isShutdown()) {
+                for (File file : rewritten.scan()) {
+                    retries.execute(Futures.loggingFailure(LOGGER, "Deploying " + file, () -> redeploy(file)));
+                }
+                Thread.sleep(intervalMillis);
+            }
+        } catch (InterruptedException | RejectedExecutionException e) {
+            LOGGER.debug("The deployed jars are no longer polled, because the bundle stops.");
         }
     }
 
@@ -157,8 +174,8 @@ public final class JarInstaller
     }
 
     @Override
-    public CompletionStage<List<Problem>> problems() {
-        return CompletableFuture.completedFuture(undeployed.problems());
+    public CompletableFuture<ServiceReport> report(ServiceReport.Query query) {
+        return CompletableFuture.completedFuture(ServiceReport.of(undeployed.problems()));
     }
 
     @Override
@@ -176,7 +193,7 @@ public final class JarInstaller
     /** The jars of the first scan start before the node, so their start cannot show a conflict of service ids. */
     @Override
     public void serviceChanged(ServiceEvent event) {
-        if (hasSeenJar && event.getType() == ServiceEvent.REGISTERED) {
+        if (hasSeenJar.get() && event.getType() == ServiceEvent.REGISTERED) {
             retries.execute(Futures.loggingFailure(LOGGER, "Checking the ids of services", this::checkServiceIds));
         }
     }

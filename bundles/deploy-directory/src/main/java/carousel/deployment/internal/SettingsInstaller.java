@@ -1,7 +1,7 @@
 package carousel.deployment.internal;
 
-import carousel.api.diagnosis.Problem;
-import carousel.api.diagnosis.ProblemSource;
+import carousel.api.internal.ServiceReport;
+import carousel.api.internal.diagnosis.Problem;
 import carousel.api.os.FileErrors;
 import carousel.replacement.settings.LocalSettings;
 import carousel.text.Printable;
@@ -12,7 +12,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentSkipListMap;
 import org.apache.felix.fileinstall.ArtifactInstaller;
 import org.apache.felix.fileinstall.ArtifactListener;
@@ -31,11 +30,11 @@ import org.slf4j.LoggerFactory;
  */
 @Component(
         configurationPolicy = ConfigurationPolicy.IGNORE,
-        service = {ArtifactInstaller.class, ArtifactListener.class, ProblemSource.class},
+        service = {ArtifactInstaller.class, ArtifactListener.class, ServiceReport.Source.class},
         // FileInstall asks the listener with the highest ranking first.
         property = "service.ranking:Integer=1000",
         immediate = true)
-public final class SettingsInstaller implements ArtifactInstaller, ProblemSource {
+public final class SettingsInstaller implements ArtifactInstaller, ServiceReport.Source {
     private static final Logger LOGGER = LoggerFactory.getLogger("MAIN");
     private static final Duration REWRITE_TIMEOUT = Duration.ofSeconds(5);
 
@@ -79,8 +78,8 @@ public final class SettingsInstaller implements ArtifactInstaller, ProblemSource
     }
 
     @Override
-    public CompletionStage<List<Problem>> problems() {
-        return CompletableFuture.completedFuture(List.copyOf(rejected.values()));
+    public CompletableFuture<ServiceReport> report(ServiceReport.Query query) {
+        return CompletableFuture.completedFuture(ServiceReport.of(List.copyOf(rejected.values())));
     }
 
     @Override

@@ -1,6 +1,6 @@
 package carousel.deployment.internal;
 
-import carousel.api.diagnosis.Problem;
+import carousel.api.internal.diagnosis.Problem;
 import carousel.text.Printable;
 import java.io.File;
 import java.util.ArrayList;

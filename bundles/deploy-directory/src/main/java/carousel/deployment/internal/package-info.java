@@ -1,4 +1,4 @@
-/** Extends FileInstall: starts its scans, reads settings files, and reports deployed files that are not bundles. */
+/** Extends FileInstall: deploys jars safely, reads settings files, and reports deployed files that are not bundles. */
 @NullMarked
 package carousel.deployment.internal;
 

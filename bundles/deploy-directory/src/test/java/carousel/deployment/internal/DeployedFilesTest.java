@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import carousel.api.diagnosis.Problem;
+import carousel.api.internal.diagnosis.Problem;
 import java.io.ByteArrayInputStream;
 import java.io.File;
 import java.io.IOException;

@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import java.io.ByteArrayOutputStream;
-import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,8 +14,6 @@ import java.nio.file.attribute.FileTime;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.Semaphore;
 import java.util.jar.Attributes;
 import java.util.jar.JarOutputStream;
 import java.util.jar.Manifest;
@@ -37,18 +34,15 @@ import org.osgi.framework.BundleContext;
 import org.osgi.framework.FrameworkUtil;
 import org.osgi.framework.launch.Framework;
 
-/** Deploys into a real framework with the real FileInstall, which does not poll. */
+/** Deploys into a real framework with the real FileInstall. */
 @EnabledOnOs(OS.LINUX)
 @Timeout(120)
-class ScanTriggerTest {
-    private static final long INTERVAL_MILLIS = 20;
-
+class HotDeploymentTest {
     private final FileInstall fileInstall = new FileInstall();
     private Path root;
     private Path deploy;
     private Framework framework;
     private BundleContext context;
-    private ScanTrigger trigger;
     private JarInstaller installer;
 
     @BeforeEach
@@ -60,24 +54,21 @@ class ScanTriggerTest {
                         "org.osgi.framework.storage", root.resolve("cache").toString(),
                         "felix.log.level", "0",
                         "felix.fileinstall.dir", root.resolve("missing") + ", " + deploy,
-                        "felix.fileinstall.poll", "0",
+                        "felix.fileinstall.poll", "20",
                         "felix.fileinstall.disableNio2", "true",
                         "felix.fileinstall.noInitialDelay", "true",
                         "felix.fileinstall.log.level", "0",
                         "felix.fileinstall.tmpdir", root.resolve("tmp").toString()));
         framework.start();
         context = framework.getBundleContext();
-        fileInstall.start(context);
         installer = new JarInstaller(context, null);
-        trigger = new ScanTrigger(context, installer, INTERVAL_MILLIS);
         context.registerService(
                 ArtifactInstaller.class, installer, FrameworkUtil.asDictionary(Map.of("service.ranking", 1001)));
-        awaitIdle();
+        fileInstall.start(context);
     }
 
     @AfterEach
     void stop() throws Exception {
-        trigger.close();
         fileInstall.stop(context);
         installer.close();
         framework.stop();
@@ -99,10 +90,6 @@ class ScanTriggerTest {
         return bytes.toByteArray();
     }
 
-    private void awaitIdle() throws InterruptedException {
-        await("the scans end", trigger::isIdle);
-    }
-
     private void awaitState(String name, int major, int state) throws InterruptedException {
         await(
                 name + " " + major + " has the state " + state,
@@ -110,7 +97,6 @@ class ScanTriggerTest {
                         .anyMatch(bundle -> name.equals(bundle.getSymbolicName())
                                 && bundle.getVersion().getMajor() == major
                                 && bundle.getState() == state));
-        awaitIdle();
     }
 
     @Test
@@ -206,46 +192,5 @@ class ScanTriggerTest {
         Path jar = Files.write(root.resolve("b.jar"), bundle("b", "1", "Export-Package", "b"));
         context.installBundle(jar.toUri().toString());
         awaitState("a", 1, Bundle.ACTIVE);
-    }
-
-    @Test
-    void passesAFileToALateHandlerAndDeploysWhatArrivesWhileItBlocks() throws Exception {
-        Files.writeString(deploy.resolve("a.txt"), "text");
-        Files.write(deploy.resolve("b.jar"), bundle("b", "1"));
-        awaitState("b", 1, Bundle.ACTIVE);
-        CountDownLatch entered = new CountDownLatch(1);
-        Semaphore release = new Semaphore(0);
-        ArtifactInstaller handler = new ArtifactInstaller() {
-            @Override
-            public boolean canHandle(File file) {
-                return file.getName().endsWith(".txt");
-            }
-
-            @Override
-            public void install(File file) throws InterruptedException {
-                entered.countDown();
-                release.acquire();
-            }
-
-            @Override
-            public void update(File file) {}
-
-            @Override
-            public void uninstall(File file) {}
-        };
-        context.registerService(ArtifactInstaller.class, handler, null);
-        try {
-            entered.await();
-            Files.write(deploy.resolve("c.jar"), bundle("c", "1"));
-            // Two deployments from the other directory take more scans than the change above has requested.
-            Path other = Files.createDirectory(root.resolve("missing"));
-            for (int count : new int[] {3, 4}) {
-                Files.write(other.resolve(count + ".jar"), bundle("other" + count, "1"));
-                await("the other directory is scanned", () -> context.getBundles().length == count);
-            }
-        } finally {
-            release.release();
-        }
-        awaitState("c", 1, Bundle.ACTIVE);
     }
 }
