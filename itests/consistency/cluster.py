@@ -19,7 +19,7 @@ from waiting import Failed, tail, until_async
 
 ROOT = Path(__file__).resolve().parents[2]
 LIBRARY = ROOT / "samples/java/target/samples.jar"
-CLASSES = ROOT / "itests/target/test-classes"
+CLASSES = ROOT / "itests/system/target/test-classes"
 MAIN_CLASS = "carousel.itests.consistency.ConsistencyMember"
 
 CLOCK_TICKS = os.sysconf("SC_CLK_TCK")

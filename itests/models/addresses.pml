@@ -1,5 +1,6 @@
 /*
- * A model of the changes of addresses and voters (Z-17). docs/protocol/replication-model.md states what it covers.
+ * A model of the changes of addresses and voters (Z-17). bundles/coordination/spec/replication-model.md states what it
+ * covers.
  *
  * Two operators add and remove nodes concurrently. Each call takes two steps, and may stop after the first. The nodes 0
  * to 2 vote at first, and node 3 is new. Raft appears as a log whose uncommitted entries a change of leader may drop.
@@ -66,7 +67,7 @@ inline changeAddresses(next) {
     }
 }
 
-/* Z-7 and Z-8. The leader changes one voter at a time, and seats a node only when that has caught up. */
+/* Z-7 and Z-8. The leader changes one voter at a time, and promotes a node only when that has caught up. */
 inline changeVoters(next) {
     d_step {
         length < PENDING_LIMIT && LATEST.voters == COMMITTED.voters ->
@@ -116,12 +117,12 @@ init {
             noVersion = WITHOUT("addresses-have-version");
             /* The leader accepts addresses that lack a voter. */
             noVoterCheck = WITHOUT("voter-keeps-address");
-            /* The leader seats a node that has no address. */
-            noAddressCheck = WITHOUT("address-before-seat");
+            /* The leader promotes a node that has no address. */
+            noAddressCheck = WITHOUT("address-before-voter");
             /* The leader checks these two rules against its committed entries only. */
             noLatest = WITHOUT("check-latest-addresses");
-            /* The leader seats a node that does not run. */
-            noCatchUp = WITHOUT("catch-up-before-seat");
+            /* The leader promotes a node that does not run. */
+            noCatchUp = WITHOUT("catch-up-before-voter");
             /* A change needs a majority of all nodes with an address. */
             noVotersOnly = WITHOUT("only-voters-count");
         };

@@ -1,6 +1,6 @@
 /*
  * A model of three voters, one of which returns to an earlier copy of itself, and of the detection of the divergence
- * that can follow (Z-20). docs/protocol/replication-model.md states what it covers.
+ * that can follow (Z-20). bundles/coordination/spec/replication-model.md states what it covers.
  *
  * Raft's guarantees no longer hold here: a term can have two leaders, and two entries can have the same position. Each
  * entry therefore has a unique value. The model compares values where the product compares fingerprints and checksums.

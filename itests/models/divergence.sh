@@ -1,5 +1,6 @@
 # shellcheck shell=bash
-# The scenarios of divergence.pml, which ./check sources. docs/protocol/replication-model.md explains the bounds.
+# The scenarios of divergence.pml, which ./check sources. bundles/coordination/spec/replication-model.md explains the
+# bounds.
 
 compile divergence 'detected|noFalseAlarm'
 

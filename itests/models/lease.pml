@@ -1,6 +1,6 @@
 /*
- * A model of the quorum lease, section 25 of docs/protocol/totem-protocol.md. itests/models/check runs it, and
- * docs/protocol/lease-model.md states what it covers.
+ * A model of the quorum lease, section 25 of bundles/totem/spec/totem-protocol.md. itests/models/check runs it, and
+ * bundles/totem/spec/lease-model.md states what it covers.
  *
  * There is no failure detector: a node may commit any ring that the gate allows, at any time. No step is ever forced,
  * and time passes regardless, which includes every pause and every lost message.

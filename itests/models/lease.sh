@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# The scenarios of lease.pml, which ./check sources. docs/protocol/lease-model.md explains the bounds.
+# The scenarios of lease.pml, which ./check sources. bundles/totem/spec/lease-model.md explains the bounds.
 # DELAYED, RESTARTING, SUSPENDING, PAUSING and SHORT are sets with one bit for each node.
 # MEMBER_SETS has one bit for each such set.
 

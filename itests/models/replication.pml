@@ -1,6 +1,6 @@
 /*
- * A model of the replication protocol in docs/protocol/replication.md. itests/models/check runs it, and
- * docs/protocol/replication-model.md states what it covers.
+ * A model of the replication protocol in bundles/coordination/spec/replication.md. itests/models/check runs it, and
+ * bundles/coordination/spec/replication-model.md states what it covers.
  *
  * Messages are not queued. The log of each term's leader, the acknowledgements and the votes stay available after they
  * are sent, and a member may act on any of them at any time, or never. That includes every loss, delay, duplication,
@@ -12,11 +12,11 @@
 #define ENTRY_LIMIT 6
 
 /* The bounds and the removed rule come from the environment, so that one compiled verifier serves all runs. */
-hidden byte nodes, firstSeats, firstVoters, firstChanging, firstLeaving, maxTerm, maxEntries, changeable, diskLosses;
+hidden byte nodes, firstSize, firstVoters, firstChanging, firstLeaving, maxTerm, maxEntries, changeable, diskLosses;
 hidden byte noNewIdentity, noSingleVote, noLogCheck, noTermSync, noCandidateSync, noTermCheck, noSyncBeforeAck;
 hidden byte noTermBeforeAck, noCommitTerm, noChangeCommitted, noOwnEntry, noVacate;
-hidden byte noMinority, noStable, noKnownCommitted, noAllSurvivors, noEarlyChoice, noSeatedCandidate, noAllForUnseated;
-hidden byte noRestartRule;
+hidden byte noMinority, noStable, noKnownCommitted, noAllSurvivors, noEarlyChoice, noVotingCandidate, noAllForLearner;
+hidden byte noRestartRule, noOwnLog, noAckTerm, noOwnSync;
 
 c_decl {
     \#define SETTING(name) (getenv(name) ? atoi(getenv(name)) : 0)
@@ -30,14 +30,14 @@ c_decl {
 #define COUNT4(set) (((set) & 1) + (((set) >> 1) & 1) + (((set) >> 2) & 1) + (((set) >> 3) & 1))
 #define COUNT(set) (COUNT4(set) + COUNT4((set) >> 4))
 
-/* A configuration (Z-2) has the seated identities in bits 0 to 7, the nodes with a seat in 8 to 11, and a flag. */
+/* A configuration (Z-2) has the voters' identities in bits 0 to 7, their nodes in 8 to 11, and a flag. */
 #define CHANGING 4096
 #define VOTERS(c) ((c) & 255)
-#define SEAT(n) (256 << (n))
+#define VOTER_NODE(n) (256 << (n))
 #define MAJORITY(c) (COUNT4((c) >> 8) / 2 + 1)
 #define IS_QUORUM(set, c) (COUNT((set) & VOTERS(c)) >= MAJORITY(c))
 
-/* The seated identities whose node has lost its disk, and the configuration with their successors instead. */
+/* The voting identities whose node has lost its disk, and the configuration with their successors instead. */
 #define DEAD(c) ((c) & replaced)
 #define TAKEN_OVER(c) ((c) - DEAD(c) + (DEAD(c) << 4))
 
@@ -80,7 +80,7 @@ byte crashesLeft, diskLossesLeft;
 #define LOG_RANK(m) (members[m].lastTerm * (ENTRY_LIMIT + 1) + members[m].length)
 
 /* Scratch variables, which never carry a value out of a d_step. */
-hidden byte j, k, u, holds, oneLeaderPerTerm, agreement, durability, uniqueTokens, risingTokens;
+hidden byte j, k, u, holds, oneLeaderPerTerm, agreement, durability, uniqueTokens, risingTokens, appliesLeadersEntry;
 hidden short next;
 
 /* Every entry counts as a write that is acknowledged when it commits. Its index is its fencing token (Z-15). */
@@ -136,6 +136,30 @@ inline acknowledge() {
     fi
 }
 
+/*
+ * Z-6. A member counts the acknowledgements itself, with the log and the configuration that it has. Those of committed
+ * entries are no longer recorded, so they count as a majority.
+ */
+inline countAcknowledgements() {
+    appliesLeadersEntry = true; holds = false;
+    for (j : 1 .. ME.length) {
+        k = LED.acks[j] | (noOwnSync -> IDENTITY(n) : 0);
+        for (u : 1 .. (noAckTerm -> ME.term : 0)) { k = k | terms[u].acks[j] }
+        if
+        :: (terms[ME.lastTerm].entryTerm[j] == ME.term || noOwnLog) && (j <= LED.commit || IS_QUORUM(k, CONFIG)) ->
+            appliesLeadersEntry = appliesLeadersEntry && HAS_ENTRY(ME.term, j);
+            holds = holds || j > LED.commit;
+            LED.commit = (j > LED.commit -> j : LED.commit)
+        :: else
+        fi
+    }
+    assert(appliesLeadersEntry);
+    if
+    :: holds -> printf("node %d commits entry %d in term %d\n", n, LED.commit, ME.term); checkProperties()
+    :: else
+    fi
+}
+
 /* Z-5 */
 inline sync() {
     ME.syncedTerm = (noTermBeforeAck && crashesLeft > 0 && !ME.candidate -> ME.syncedTerm : ME.term);
@@ -165,7 +189,7 @@ inline enterTerm(newTerm) {
 
 /* The leader's entry is available to the others before the leader has synced it (Z-4). */
 inline propose(newConfig) {
-    printf("node %d appends entry %d in term %d: seats %x, identities %x, changing %d\n",
+    printf("node %d appends entry %d in term %d: voters %x, identities %x, changing %d\n",
             n, LED.length + 1, ME.term, (newConfig >> 8) & 15, VOTERS(newConfig), newConfig / CHANGING);
     LED.config[LED.length + 1] = newConfig;
     LED.length++;
@@ -217,10 +241,11 @@ inline becomeLeaderIfElected() {
     next = (ME.takeover -> ME.takeover : CONFIG);
     /*
      * A takeover needs the vote of every survivor, and so learns the term of a survivor that campaigns. It does not
-     * learn the term of a candidate without a seat, which may hold votes of the dead and therefore needs all votes too.
-     * The code exempts the small configurations in which it never takes over, and the model the scenarios without one.
+     * learn the term of a candidate that is a learner, which may hold votes of the dead and therefore needs all votes
+     * too. The code exempts the small configurations in which it never takes over, and the model the scenarios without
+     * one.
      */
-    k = !(next & IDENTITY(n)) && diskLosses && !noAllForUnseated && !noSeatedCandidate;
+    k = !(next & IDENTITY(n)) && diskLosses && !noAllForLearner && !noVotingCandidate;
     k = (ME.takeover -> !noAllSurvivors : k);
     holds = IS_QUORUM(ME.votes, next) && (!k || (ME.votes & VOTERS(next)) == VOTERS(next));
     if
@@ -278,7 +303,7 @@ inline campaign(t) {
     collectVote()
 }
 
-/* Z-7 and Z-8. Proposes the change of the given kind for the seat of node m, if the rules allow it. */
+/* Z-7 and Z-8. Proposes the change of the given kind for node m, if the rules allow it. */
 #define BEGIN_OR_END 0
 #define VACATE_OR_FILL 1
 #define ADD_OR_REMOVE 2
@@ -292,10 +317,12 @@ inline reconfigure(kind) {
     if
     :: kind == BEGIN_OR_END && m == nodes - 1 -> next = next ^ CHANGING
     :: kind == VACATE_OR_FILL && k && !(noVacate && (next & CHANGING)) -> next = (next - k) | CHANGING
-    :: kind == VACATE_OR_FILL && (next & CHANGING) && (next & SEAT(m)) && (!k || noVacate) ->
+    :: kind == VACATE_OR_FILL && (next & CHANGING) && (next & VOTER_NODE(m)) && (!k || noVacate) ->
         next = next - k + IDENTITY(m) - CHANGING
-    :: kind == ADD_OR_REMOVE && (next & CHANGING) && !(next & SEAT(m)) -> next = next + SEAT(m) + IDENTITY(m) - CHANGING
-    :: kind == ADD_OR_REMOVE && (next & CHANGING) && (next & SEAT(m)) -> next = next - SEAT(m) - k - CHANGING
+    :: kind == ADD_OR_REMOVE && (next & CHANGING) && !(next & VOTER_NODE(m)) ->
+        next = next + VOTER_NODE(m) + IDENTITY(m) - CHANGING
+    :: kind == ADD_OR_REMOVE && (next & CHANGING) && (next & VOTER_NODE(m)) ->
+        next = next - VOTER_NODE(m) - k - CHANGING
     :: else -> holds = false
     fi;
     if
@@ -327,10 +354,10 @@ inline loseDisk() {
     endCampaign()
 }
 
-/* The group has been founded: node 0 leads term 1, and all nodes have its committed first entry. */
-inline found() {
+/* The group has been bootstrapped: node 0 leads term 1, and all nodes have its committed first entry. */
+inline bootstrap() {
     terms[1].length = 1; terms[1].commit = 1; terms[1].entryTerm[1] = 1;
-    terms[1].config[1] = ((1 << firstVoters) - 1) + (((1 << firstSeats) - 1) << 8) + firstChanging * CHANGING;
+    terms[1].config[1] = ((1 << firstVoters) - 1) + (((1 << firstSize) - 1) << 8) + firstChanging * CHANGING;
     terms[1].config[0] = firstLeaving << (nodes - 1); /* That entry may be the removal of the last node. */
     for (j : 0 .. nodes - 1) {
         members[j].term = 1; members[j].syncedTerm = 1;
@@ -344,8 +371,8 @@ inline found() {
 #define WOULD_VOTE(t) (UP_TO_DATE && LAST_VOTE < (t))
 
 /* A voter whose removal is its last entry may campaign too, because it may have the only log that can win. */
-#define HAS_SEAT ((CONFIG | terms[ME.lastTerm].config[ME.length - 1]) & IDENTITY(n))
-#define MAY_CAMPAIGN (ME.length > 0 && (HAS_SEAT || noSeatedCandidate))
+#define IS_VOTER ((CONFIG | terms[ME.lastTerm].config[ME.length - 1]) & IDENTITY(n))
+#define MAY_CAMPAIGN (ME.length > 0 && (IS_VOTER || noVotingCandidate))
 #define FIRST_TERM ((ME.term > LAST_VOTE -> ME.term : LAST_VOTE) + 1)
 
 /* An elected candidate wins at once, because waiting changes nothing unless one of these rules is removed. */
@@ -354,12 +381,13 @@ inline found() {
 /* Spin rejects a d_step that directly follows a loop, or ends with one. That is the reason for each `skip`. */
 #define choose(variable, low, high) select (variable : low .. high); skip
 
-/* The steps of node n on its own. If seats can change, the configuration entries also serve as the writes. */
+/* The steps of node n on its own. If voters can change, the configuration entries also serve as the writes. */
 proctype Node(byte n) {
     byte i;
     do
     :: d_step { ME.leader && ME.length < maxEntries && !changeable -> next = CONFIG; propose(next); skip }
     :: d_step { ME.syncedLength < ME.length || ME.matched > 0 || (ME.syncedTerm < ME.term) -> sync(); skip }
+    :: d_step { LED.length > 0 && (ME.lastTerm == ME.term || noOwnLog) -> countAcknowledgements(); skip }
     :: atomic { crashesLeft > 0 -> choose(i, ME.syncedLength, ME.length); d_step { crash(i); i = 0 } }
     :: d_step { diskLossesLeft > 0 && !(replaced & (1 << n)) -> loseDisk() }
     od
@@ -385,14 +413,14 @@ proctype Follower(byte n, t) {
     od
 }
 
-/* The steps of node n that concern node m: it collects the vote of m, or changes the seat of m. */
+/* The steps of node n that concern node m: it collects the vote of m, or changes whether m votes. */
 proctype Pair(byte n, m) {
     byte a;
     bit takesOver;
     do
     :: atomic {
         if
-        :: MAY_CAMPAIGN && FIRST_TERM <= maxTerm && UP_TO_DATE && (CONFIG & SEAT(m)) &&
+        :: MAY_CAMPAIGN && FIRST_TERM <= maxTerm && UP_TO_DATE && (CONFIG & VOTER_NODE(m)) &&
                 (m != n || MAJORITY(CONFIG) == 1 || ME.campaignTerm > ME.term) ->
             d_step { mayTakeOver(); takesOver = holds };
             if
@@ -432,7 +460,7 @@ init {
 
     d_step {
         c_code {
-            nodes = SETTING("NODES"); firstSeats = SETTING("SEATS"); firstVoters = SETTING("VOTERS");
+            nodes = SETTING("NODES"); firstSize = SETTING("SIZE"); firstVoters = SETTING("VOTERS");
             firstChanging = SETTING("CHANGING"); maxTerm = SETTING("TERMS"); maxEntries = SETTING("ENTRIES");
             changeable = SETTING("CHANGEABLE"); firstLeaving = SETTING("LEAVING");
             now.crashesLeft = SETTING("CRASHES"); now.diskLossesLeft = diskLosses = SETTING("DISK_LOSSES");
@@ -448,10 +476,10 @@ init {
             noTermSync = WITHOUT("voter-syncs-term");
             /* Z-3: A candidate requests votes before its term and log are synced. */
             noCandidateSync = WITHOUT("candidate-syncs");
-            /* Z-3: A member campaigns that has no seat and is not being removed. */
-            noSeatedCandidate = WITHOUT("candidate-has-seat");
+            /* Z-3: A member campaigns that is no voter and is not being removed. */
+            noVotingCandidate = WITHOUT("candidate-is-voter");
             /* Z-3: A voter that is being removed wins with a majority, and undoes a takeover. */
-            noAllForUnseated = WITHOUT("unseated-needs-all");
+            noAllForLearner = WITHOUT("learner-needs-all");
             /* Z-4: A member accepts entries from the leader of an earlier term. */
             noTermCheck = WITHOUT("append-checks-term");
             /* Z-5: A member acknowledges unsynced entries. */
@@ -460,13 +488,19 @@ init {
             noTermBeforeAck = WITHOUT("term-before-ack");
             /* Z-6: A majority commits an entry of an earlier term. */
             noCommitTerm = WITHOUT("commit-current-term");
+            /* Z-6: A follower applies the entry that it has at an acknowledged index, whichever leader it is from. */
+            noOwnLog = WITHOUT("counter-has-entry");
+            /* Z-6: A member keeps the acknowledgements of earlier terms. */
+            noAckTerm = WITHOUT("acks-of-one-term");
+            /* Z-6: A member counts itself before its sync. */
+            noOwnSync = WITHOUT("counter-has-synced");
             /* Z-7: A leader appends a configuration before the previous one is committed. */
             noChangeCommitted = WITHOUT("one-change-at-a-time");
             /* Z-7: A leader appends a configuration before it has committed an entry of its term. */
             noOwnEntry = WITHOUT("commit-before-change");
             /* Z-8: A leader replaces an identity in one step. */
             noVacate = WITHOUT("vacate-before-fill");
-            /* Z-10: A takeover replaces a majority of the seats. */
+            /* Z-10: A takeover replaces a majority of the voters. */
             noMinority = WITHOUT("takeover-of-minority");
             /* Z-10: A takeover starts from a configuration that is changing. */
             noStable = WITHOUT("takeover-not-changing");
@@ -474,11 +508,11 @@ init {
             noKnownCommitted = WITHOUT("takeover-of-committed");
             /* Z-10: A takeover needs only a majority of the new configuration. */
             noAllSurvivors = WITHOUT("takeover-all-vote");
-            /* Z-10: A candidate chooses the seats to replace after it has requested the votes. */
+            /* Z-10: A candidate chooses the voters to replace after it has requested the votes. */
             noEarlyChoice = WITHOUT("takeover-chosen-first");
         };
         assert(nodes <= NODE_LIMIT && maxTerm <= TERM_LIMIT && maxEntries <= ENTRY_LIMIT);
-        found();
+        bootstrap();
         skip
     }
 

@@ -1,21 +1,23 @@
 # shellcheck shell=bash
-# The scenarios of replication.pml, which ./check sources. docs/protocol/replication-model.md explains the bounds.
+# The scenarios of replication.pml, which ./check sources. bundles/coordination/spec/replication-model.md explains the
+# bounds.
 
-compile replication 'oneLeaderPerTerm|agreement|durability|uniqueTokens|risingTokens'
+compile replication 'oneLeaderPerTerm|agreement|durability|uniqueTokens|risingTokens|appliesLeadersEntry'
 
-three='NODES=3 SEATS=3 VOTERS=3'
-four='NODES=4 SEATS=4 VOTERS=4'
-spare='NODES=4 SEATS=3 VOTERS=3'
+three='NODES=3 SIZE=3 VOTERS=3'
+four='NODES=4 SIZE=4 VOTERS=4'
+spare='NODES=4 SIZE=3 VOTERS=3'
 
-scenario elections "$three TERMS=4 ENTRIES=3" one-vote-per-term vote-checks-log append-checks-term commit-current-term
+scenario elections "$three TERMS=4 ENTRIES=3" \
+    one-vote-per-term vote-checks-log append-checks-term commit-current-term counter-has-entry acks-of-one-term
 scenario crashes "$three TERMS=3 ENTRIES=2 CRASHES=2" \
-    no-vote-after-restart voter-syncs-term candidate-syncs sync-before-ack term-before-ack
+    no-vote-after-restart voter-syncs-term candidate-syncs sync-before-ack term-before-ack counter-has-synced
 scenario lost-disks "$three TERMS=3 ENTRIES=2 DISK_LOSSES=2" \
     new-identity takeover-of-minority takeover-all-vote takeover-chosen-first
-scenario non-voter "$spare TERMS=3 ENTRIES=2 DISK_LOSSES=1" candidate-has-seat
-scenario removed-voter "$spare LEAVING=1 TERMS=3 ENTRIES=2 DISK_LOSSES=1" unseated-needs-all
-scenario two-seats "NODES=2 SEATS=2 VOTERS=2 TERMS=3 ENTRIES=5 DISK_LOSSES=2 CHANGEABLE=2" takeover-not-changing
-scenario vacant-seat "NODES=3 SEATS=3 VOTERS=2 TERMS=3 ENTRIES=3 DISK_LOSSES=1 CHANGEABLE=2"
+scenario non-voter "$spare TERMS=3 ENTRIES=2 DISK_LOSSES=1" candidate-is-voter
+scenario removed-voter "$spare LEAVING=1 TERMS=3 ENTRIES=2 DISK_LOSSES=1" learner-needs-all
+scenario two-voters "NODES=2 SIZE=2 VOTERS=2 TERMS=3 ENTRIES=5 DISK_LOSSES=2 CHANGEABLE=2" takeover-not-changing
+scenario vacancy "NODES=3 SIZE=3 VOTERS=2 TERMS=3 ENTRIES=3 DISK_LOSSES=1 CHANGEABLE=2"
 scenario shrink-three "$three CHANGING=1 TERMS=3 ENTRIES=4 CHANGEABLE=3" one-change-at-a-time
 scenario shrink-four "$four CHANGING=1 TERMS=3 ENTRIES=3 CHANGEABLE=2" commit-before-change
 scenario grow "$spare CHANGING=1 TERMS=3 ENTRIES=3 CHANGEABLE=2"

@@ -1,8 +1,8 @@
 /*
- * A model of the stamps, which are the fencing tokens, across restores and forced recoveries (Z-11, Z-15).
- * docs/protocol/replication-model.md states what it covers.
+ * A model of the revisions, which are the fencing tokens, across restores and forced recoveries (Z-11, Z-15).
+ * bundles/coordination/spec/replication-model.md states what it covers.
  *
- * The clock counts in stamps. It advances at least as fast as the log grows, unless the scenario stops it.
+ * The clock counts in revisions. It advances at least as fast as the log grows, unless the scenario stops it.
  */
 
 #define MARGIN 2
@@ -17,14 +17,14 @@ c_decl {
 }
 
 byte clock, base, last;
-#define STAMP (base + last)
+#define REVISION (base + last)
 
 /* The highest token that a protected resource has seen. */
 byte highestToken;
 
 /* An earlier state: a backup, the cold copies of all directories, or the log of a follower that is behind. */
 byte oldBase, oldLast;
-#define OLD_STAMP (oldBase + oldLast)
+#define OLD_REVISION (oldBase + oldLast)
 
 byte grantsLeft, incidentsLeft;
 
@@ -48,14 +48,14 @@ active proctype Group() {
     d_step {
         c_code {
             hasClock = SETTING("CLOCK"); now.grantsLeft = SETTING("GRANTS"); now.incidentsLeft = SETTING("INCIDENTS");
-            /* A forced recovery continues from the survivor's stamps. */
+            /* A forced recovery continues from the survivor's revisions. */
             noClockInRecovery = WITHOUT("recovery-uses-clock");
-            /* A new base is the highest known stamp. */
-            noMargin = WITHOUT("stamp-margin");
-            /* A new group ignores the stamp in the backup. */
-            noRaiseAtRestore = WITHOUT("restore-raises-stamps");
-            /* A leader that has just started continues from its stored stamps. */
-            noRaiseAtStart = WITHOUT("start-raises-stamps");
+            /* A new base is the highest known revision. */
+            noMargin = WITHOUT("revision-margin");
+            /* A new group ignores the revision in the backup. */
+            noRaiseAtRestore = WITHOUT("restore-raises-revisions");
+            /* A leader that has just started continues from its stored revisions. */
+            noRaiseAtStart = WITHOUT("start-raises-revisions");
         }
     }
     do
@@ -63,45 +63,45 @@ active proctype Group() {
         grantsLeft > 0 ->
         grantsLeft--;
         appendEntry();
-        printf("node is granted the token %d\n", STAMP);
-        risingTokens = STAMP > highestToken;
+        printf("node is granted the token %d\n", REVISION);
+        risingTokens = REVISION > highestToken;
         assert(risingTokens);
-        highestToken = STAMP
+        highestToken = REVISION
     }
-    :: d_step { printf("node keeps the state at the stamp %d\n", STAMP); oldBase = base; oldLast = last }
+    :: d_step { printf("node keeps the state at the revision %d\n", REVISION); oldBase = base; oldLast = last }
     :: d_step {
         incidentsLeft > 0 ->
         printf("node restores the backup in the running group\n");
         incidentsLeft--;
         clock = clock + hasClock * (MARGIN + last);
-        known = MAX(OLD_STAMP, STAMP);
+        known = MAX(OLD_REVISION, REVISION);
         raise(known, true)
     }
     /* Without a clock, the margin must cover the entries that the earlier state lacks. */
-    :: incidentsLeft > 0 && (hasClock || highestToken <= OLD_STAMP + MARGIN) ->
+    :: incidentsLeft > 0 && (hasClock || highestToken <= OLD_REVISION + MARGIN) ->
         if
         :: d_step {
-            printf("node forces a recovery from the stamp %d\n", OLD_STAMP);
+            printf("node forces a recovery from the revision %d\n", OLD_REVISION);
             beginIncident();
             last = oldLast;
-            raise(OLD_STAMP, !noClockInRecovery)
+            raise(OLD_REVISION, !noClockInRecovery)
         }
         :: d_step {
-            printf("node founds a new group and restores the stamp %d\n", OLD_STAMP);
+            printf("node bootstraps a new group and restores the revision %d\n", OLD_REVISION);
             beginIncident();
             base = clock; last = 0;
             if
             :: noRaiseAtRestore
-            :: else -> raise(OLD_STAMP, true)
+            :: else -> raise(OLD_REVISION, true)
             fi
         }
         :: d_step {
-            printf("node starts from cold copies with the stamp %d\n", OLD_STAMP);
+            printf("node starts from cold copies with the revision %d\n", OLD_REVISION);
             beginIncident();
             base = oldBase; last = oldLast;
             if
             :: noRaiseAtStart
-            :: else -> raise(OLD_STAMP, true)
+            :: else -> raise(OLD_REVISION, true)
             fi
         }
         fi

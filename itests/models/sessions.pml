@@ -1,6 +1,6 @@
 /*
  * A model of one member's session and lease (Z-13, Z-18), and of a transaction that depends on its lock.
- * docs/protocol/replication-model.md states what it covers.
+ * bundles/coordination/spec/replication-model.md states what it covers.
  *
  * The log has granted a lock to the member's first session, and another member waits for it. Raft appears only through
  * what replication.pml shows: once a later leader is elected, no majority confirms or commits for an earlier one.

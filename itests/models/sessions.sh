@@ -1,5 +1,6 @@
 # shellcheck shell=bash
-# The scenarios of sessions.pml, which ./check sources. docs/protocol/replication-model.md explains the bounds.
+# The scenarios of sessions.pml, which ./check sources. bundles/coordination/spec/replication-model.md explains the
+# bounds.
 
 compile sessions 'oneHolder|writeInSession|conditionHolds'
 

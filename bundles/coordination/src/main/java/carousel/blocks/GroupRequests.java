@@ -23,7 +23,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -139,8 +138,7 @@ public final class GroupRequests implements AutoCloseable {
         return send(request, Objects.requireNonNull(timeout, "timeout"));
     }
 
-    private synchronized CompletableFuture<Map<GroupMember, byte[]>> send(
-            ByteBuffer request, @Nullable Duration timeout) {
+    private synchronized CompletableFuture<Map<GroupMember, byte[]>> send(ByteBuffer request, Duration timeout) {
         if (closed) {
             return CompletableFuture.failedFuture(new NotAppliedException(CorosyncStatus.BAD_HANDLE, LEFT));
         }
@@ -164,7 +162,7 @@ public final class GroupRequests implements AutoCloseable {
                     .completeExceptionally(
                             new NotAppliedException(CorosyncStatus.INTERRUPT, String.valueOf(failure.getMessage())));
         });
-        Runnable cancelTimer = timeout == null ? () -> {} : callbacks.schedule(timeout, () -> expire(open, timeout));
+        Runnable cancelTimer = callbacks.schedule(timeout, () -> expire(open, timeout));
         // The result completes under the monitor of "requests", which must not be held when this monitor is taken.
         Futures.whenDone(
                 open.result(),
@@ -208,16 +206,6 @@ public final class GroupRequests implements AutoCloseable {
         } else if (open.result().complete(open.responses())) {
             LOG.warn("The members {} did not respond to a request within {} ms", silent, timeout.toMillis());
         }
-    }
-
-    /**
-     * Sends a request to all members, without a timeout.
-     *
-     * @deprecated use {@link #request(ByteBuffer)}
-     */
-    @Deprecated(since = "0.3.0")
-    public CompletableFuture<Map<GroupMember, byte[]>> ask(ByteBuffer question) {
-        return send(question, null);
     }
 
     /** Leaves the group. Pending requests fail with BAD_HANDLE. */
@@ -274,13 +262,6 @@ public final class GroupRequests implements AutoCloseable {
 
         @Override
         public void sessionEnded(String reason) {
-            failPending();
-        }
-
-        /** Handles the deprecated form of {@link #sessionEnded}, which a wrapper of {@link Cpg} may still call. */
-        @Override
-        @SuppressWarnings("deprecation")
-        public void ended(String reason) {
             failPending();
         }
     }

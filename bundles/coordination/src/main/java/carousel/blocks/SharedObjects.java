@@ -337,6 +337,11 @@ final class SharedObjects {
         }
 
         @Override
+        public boolean isWatched(String table) {
+            return watches.isWatched(table);
+        }
+
+        @Override
         public void expiriesChanged(Expiries expiries, @Nullable ReplicaMember advancer) {
             expiryTimer.changed(expiries, advancer != null && advancer.equals(self));
         }

@@ -23,12 +23,12 @@ public interface StateMachine {
      * then fails with that exception; changes already made are not rolled back.
      *
      * @param sender the member that submitted the command
-     * @param stamp a number that increases with each change of the state. It keeps increasing after a restart of all
+     * @param revision a number that increases with each change of the state. It keeps increasing after a restart of all
      *     members, provided that the clocks do not go back
      * @param bytes the command, read-only
      * @return the result for the sender
      */
-    byte[] apply(GroupMember sender, long stamp, ByteBuffer bytes);
+    byte[] apply(GroupMember sender, long revision, ByteBuffer bytes);
 
     /**
      * Reports the current members after each change, provided that a majority is available. All members get this call
@@ -36,9 +36,9 @@ public interface StateMachine {
      * before it appears again.
      *
      * @param members the members, in ascending order
-     * @param stamp as for {@link #apply}
+     * @param revision as for {@link #apply}
      */
-    default void membersChanged(List<GroupMember> members, long stamp) {}
+    default void membersChanged(List<GroupMember> members, long revision) {}
 
     /**
      * Reports whether this member accepts commands. This event is local, so it must not change the replicated state.

@@ -146,12 +146,12 @@ class BackupRestoreTest {
         try (InputStream in = getClass().getResourceAsStream("/backup-version-1/office.backup")) {
             Files.copy(Objects.requireNonNull(in), file);
         }
-        long recordedStamp = 7_000_000_000_000_000_000L;
+        long recordedRevision = 7_000_000_000_000_000_000L;
         LockHandle held = cluster.await(cluster.node(2).lock("jobs").acquireAsync());
         LockHandle uncontended = cluster.await(cluster.node(3).lock("other").acquireAsync());
         CompletableFuture<LockHandle> next = cluster.node(3).lock("jobs").acquireAsync();
         cluster.settle();
-        assertTrue(held.fencingToken() < recordedStamp, "the backup's group had a clock that was far ahead");
+        assertTrue(held.fencingToken() < recordedRevision, "the backup's group had a clock that was far ahead");
 
         cluster.await(administration(1).restoreAsync(file));
         assertEquals(
@@ -161,9 +161,9 @@ class BackupRestoreTest {
         assertFalse(held.isHeld() || uncontended.isHeld());
         assertFalse(cluster.await(cluster.node(2).transaction().ifHeld(held).commitAsync()));
         long token = cluster.await(next).fencingToken();
-        assertTrue(token > recordedStamp);
+        assertTrue(token > recordedRevision);
 
-        // The next backup carries the raised stamp on to a new group.
+        // The next backup carries the raised revision on to a new group.
         Path second = backup("second");
         SimulatedCoordinators rebuilt = new SimulatedCoordinators(2);
         rebuilt.await(((GroupAdministration) rebuilt.node(1).administration()).restoreAsync(second));
@@ -228,9 +228,9 @@ class BackupRestoreTest {
     void fileThatIsReplacedAfterItsVerificationIsNotRestored() throws IOException {
         Path file = largeBackup("first");
         Path other = largeBackup("other");
-        long stamp = cluster.map(1).objects().replica().status().stamp();
+        long revision = cluster.map(1).objects().replica().status().revision();
         CompletableFuture<Backup> restore = administration(2).restoreAsync(file);
-        stepUntil(() -> cluster.map(1).objects().replica().status().stamp() > stamp);
+        stepUntil(() -> cluster.map(1).objects().replica().status().revision() > revision);
         Files.move(other, file, StandardCopyOption.REPLACE_EXISTING);
         assertFails(IOException.class, "changed during the restore", restore);
         assertVersion("live", 1, 2, 3);

@@ -78,18 +78,6 @@ class GroupRequestsTest {
     }
 
     @Test
-    @SuppressWarnings("deprecation")
-    void deprecatedAskSendsRequest() {
-        TimedGroup group = new TimedGroup(1, NODES);
-        GroupRequests first = join(group, 1);
-        join(group, 2);
-        group.settle();
-        var result = first.ask(request(0));
-        group.settle();
-        assertEquals(List.of("1:10", "2:20"), text(result));
-    }
-
-    @Test
     void omitsResponderThatReturnsNullOrThrowsAnError() {
         TimedGroup group = new TimedGroup(1, NODES);
         GroupRequests first = join(group, 1);

@@ -1,7 +1,6 @@
 package carousel.blocks;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import carousel.api.cpg.GroupMember;
@@ -24,7 +23,6 @@ import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -60,13 +58,13 @@ class MixedReleasesTest {
         }
     }
 
-    /** Records each command, followed by its stamp. */
+    /** Records each command, followed by its revision. */
     private static final class Journal implements StateMachine {
         final List<Long> values = new ArrayList<>();
 
         @Override
-        public byte[] apply(GroupMember sender, long stamp, ByteBuffer bytes) {
-            values.addAll(List.of(bytes.getLong(), stamp));
+        public byte[] apply(GroupMember sender, long revision, ByteBuffer bytes) {
+            values.addAll(List.of(bytes.getLong(), revision));
             return new byte[0];
         }
 
@@ -188,7 +186,7 @@ class MixedReleasesTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void rollingUpgradeAndRollbackKeepCommandsAndStampOrder(boolean usesRing) throws Exception {
+    void rollingUpgradeAndRollbackKeepCommandsAndRevisionOrder(boolean usesRing) throws Exception {
         try (ReleasedClasses released = new ReleasedClasses(PreviousRelease.VERSION)) {
             for (long seed = 1; seed <= SEEDS; seed++) {
                 Run run = startReleased(seed, released, usesRing);
@@ -214,31 +212,13 @@ class MixedReleasesTest {
         }
     }
 
-    @Test
-    void memberAmongThoseOfAnUnsupportedReleaseChangesNothingAndCanBeRolledBack() throws Exception {
-        try (ReleasedClasses released = new ReleasedClasses("0.3.0")) {
-            for (int node = 1; node <= 3; node++) {
-                Run run = startReleased(node, released, false);
-                run.upgrade(node);
-                CompletableFuture<Void> ready =
-                        ((ReplicatedState) Objects.requireNonNull(run.states.get(node))).ready();
-                run.group.advance(10_000);
-                assertFalse(ready.isDone());
-                assertEquals(List.of(), Objects.requireNonNull(run.journals.get(node)).values);
-                run.startReleased(released, node);
-                run.expectAllToWrite("node " + node);
-                check(run, "node " + node);
-            }
-        }
-    }
-
     private static void check(Run run, String context) {
         List<Long> values = Objects.requireNonNull(run.journals.get(1)).values;
         run.journals.values().forEach(journal -> assertEquals(values, journal.values, context));
         Set<Long> applied = new HashSet<>();
         for (int i = 0; i < values.size(); i += 2) {
             assertTrue(applied.add(values.get(i)), context + ": each command once");
-            assertTrue(i == 0 || values.get(i + 1) > values.get(i - 1), context + ": stamps increase");
+            assertTrue(i == 0 || values.get(i + 1) > values.get(i - 1), context + ": revisions increase");
         }
         assertTrue(applied.containsAll(run.done), context + ": no completed command is lost");
     }

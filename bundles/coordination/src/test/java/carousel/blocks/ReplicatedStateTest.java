@@ -29,15 +29,15 @@ class ReplicatedStateTest {
 
     private static final int NODES = 3;
 
-    /** Records all commands in order, with their stamps. */
+    /** Records all commands in order, with their revisions. */
     private static final class Journal implements StateMachine {
         final List<Long> commands = new ArrayList<>();
-        final List<Long> stamps = new ArrayList<>();
+        final List<Long> revisions = new ArrayList<>();
 
         @Override
-        public byte[] apply(GroupMember sender, long stamp, ByteBuffer bytes) {
+        public byte[] apply(GroupMember sender, long revision, ByteBuffer bytes) {
             commands.add(bytes.getLong());
-            stamps.add(stamp);
+            revisions.add(revision);
             return save();
         }
 
@@ -45,7 +45,7 @@ class ReplicatedStateTest {
         public byte[] save() {
             ByteBuffer saved = ByteBuffer.allocate(2 * Long.BYTES * commands.size());
             commands.forEach(saved::putLong);
-            stamps.forEach(saved::putLong);
+            revisions.forEach(saved::putLong);
             return saved.array();
         }
 
@@ -53,10 +53,10 @@ class ReplicatedStateTest {
         public void load(byte[] saved) {
             ByteBuffer bytes = ByteBuffer.wrap(saved);
             commands.clear();
-            stamps.clear();
+            revisions.clear();
             int count = saved.length / 2 / Long.BYTES;
             for (int i = 0; i < 2 * count; i++) {
-                (i < count ? commands : stamps).add(bytes.getLong());
+                (i < count ? commands : revisions).add(bytes.getLong());
             }
         }
     }
@@ -124,7 +124,7 @@ class ReplicatedStateTest {
         }
     }
 
-    /** Completed commands are applied once on all members, rejected ones are never applied, and stamps increase. */
+    /** Completed commands are applied once on all members, rejected ones are never applied, and revisions increase. */
     @Test
     void partitionsNeverUndoAppliedCommands() {
         int done = 0;
@@ -153,7 +153,7 @@ class ReplicatedStateTest {
             Journal first = run.journals[1];
             for (int node = 2; node <= NODES; node++) {
                 assertEquals(first.commands, run.journals[node].commands, "seed " + seed);
-                assertEquals(first.stamps, run.journals[node].stamps, "seed " + seed);
+                assertEquals(first.revisions, run.journals[node].revisions, "seed " + seed);
             }
             Set<Long> applied = new HashSet<>(first.commands);
             assertEquals(first.commands.size(), applied.size(), "seed " + seed + ": each once");
@@ -169,8 +169,8 @@ class ReplicatedStateTest {
                         .toList();
                 assertEquals(own.stream().sorted().toList(), own, "seed " + seed + ": in their order");
             }
-            for (int i = 1; i < first.stamps.size(); i++) {
-                assertTrue(first.stamps.get(i - 1) < first.stamps.get(i), "seed " + seed);
+            for (int i = 1; i < first.revisions.size(); i++) {
+                assertTrue(first.revisions.get(i - 1) < first.revisions.get(i), "seed " + seed);
             }
             done += run.done.size();
             rejected += run.rejected.size();

@@ -10,7 +10,7 @@ final class BackupFormat {
     /** As in PNG, the high bit and the line endings reveal a transfer that treated the file as text. */
     static final long MAGIC = 0x89_43_42_4b_0d_0a_1a_0aL;
 
-    /** A backup in which no entry has a time to live keeps this version, so that release 0.4.0 can restore it. */
+    /** The version of a backup in which no entry has a time to live. */
     static final int VERSION = 1;
 
     static final int VERSION_WITH_EXPIRIES = 2;

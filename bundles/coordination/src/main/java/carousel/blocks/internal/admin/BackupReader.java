@@ -27,17 +27,17 @@ import org.jspecify.annotations.Nullable;
  * whose message names the file and the cause. All methods block. Not thread-safe.
  */
 final class BackupReader implements Closeable {
-    /** Leaves capacity for the stamps that follow a restore. No clock before the year 2164 yields a higher one. */
-    private static final long MAX_STAMP = Long.MAX_VALUE - (1L << 48);
+    /** Leaves capacity for the revisions that follow a restore. No clock before the year 2164 yields a higher one. */
+    private static final long MAX_REVISION = Long.MAX_VALUE - (1L << 48);
 
     /**
      * What a completely verified file contains.
      *
-     * @param stamp at least every fencing token that was issued before the backup
+     * @param revision at least every fencing token that was issued before the backup
      * @param stateBytes the size of the entries, as {@code maxStateBytes} counts it
      * @param checksum covers the whole file
      */
-    record Summary(Backup backup, long stamp, long stateBytes, long checksum) {}
+    record Summary(Backup backup, long revision, long stateBytes, long checksum) {}
 
     private final Path file;
     private final InputStream in;
@@ -49,7 +49,7 @@ final class BackupReader implements Closeable {
     private boolean hasExpiries;
     private String group = "";
     private long createdMillis;
-    private long stamp;
+    private long revision;
     private long entries;
     private long stateBytes;
     private String lastTable = "";
@@ -131,12 +131,12 @@ final class BackupReader implements Closeable {
             Decoder fields = new Decoder(header);
             group = fields.getString();
             createdMillis = fields.getLong();
-            stamp = fields.getLong();
+            revision = fields.getLong();
         } catch (BufferUnderflowException e) {
             throw damaged("the header is incomplete");
         }
-        if (stamp < 0 || stamp > MAX_STAMP) {
-            throw damaged("the highest fencing token " + stamp + " is out of range");
+        if (revision < 0 || revision > MAX_REVISION) {
+            throw damaged("the highest fencing token " + revision + " is out of range");
         }
     }
 
@@ -197,7 +197,7 @@ final class BackupReader implements Closeable {
     /** Describes the file, after {@link #nextBatch} has returned null. */
     Summary summary() {
         Backup backup = new Backup(group, Instant.ofEpochMilli(createdMillis), entries, offset);
-        return new Summary(backup, stamp, stateBytes, checksum.getValue());
+        return new Summary(backup, revision, stateBytes, checksum.getValue());
     }
 
     /** Returns the payload of the next record, and sets {@link #recordKind}. */

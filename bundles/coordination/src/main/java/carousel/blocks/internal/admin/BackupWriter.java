@@ -26,14 +26,15 @@ final class BackupWriter {
     /**
      * Writes the entries that are not ephemeral to a new file, and blocks until it is durable.
      *
-     * @param stamp at least every fencing token that was issued up to this state
+     * @param revision at least every fencing token that was issued up to this state
      */
-    static Backup write(Path file, String group, long createdMillis, long stamp, SharedState state) throws IOException {
+    static Backup write(Path file, String group, long createdMillis, long revision, SharedState state)
+            throws IOException {
         BackupWriter writer = new BackupWriter();
         byte[] header = new Encoder()
                 .putString(group)
                 .putLong(createdMillis)
-                .putLong(stamp)
+                .putLong(revision)
                 .toArray();
         try {
             AtomicFiles.createPrivate(file, out -> writer.writeAll(out, header, state));

@@ -214,11 +214,11 @@ public final class GroupAdministration implements Administration {
     }
 
     private Backup write(Path file, SharedState state) {
-        // The stamp is read after the state, so it is at least every token that the state's entries can contain.
-        long stamp = replica.status().stamp();
+        // The revision is read after the state, so it is at least every token that the state's entries can contain.
+        long revision = replica.status().revision();
         try {
             Backup backup =
-                    BackupWriter.write(file, group(), member.environment().wallClockMillis(), stamp, state);
+                    BackupWriter.write(file, group(), member.environment().wallClockMillis(), revision, state);
             LOG.info("Group {}: wrote a backup of {} entries to {}", group(), backup.entries(), file);
             return backup;
         } catch (IOException e) {
@@ -240,7 +240,8 @@ public final class GroupAdministration implements Administration {
 
     /** Returns a state that has all completed writes. A barrier has no effect, so it only fails as not applied. */
     private CompletableFuture<SharedState> barrier() {
-        return replica.readBarrier().handle((done, failure) -> {
+        // The barrier can complete on the event loop, and the callers go through the whole state.
+        return member.callbacks().toOwn(replica.readBarrier()).handle((done, failure) -> {
             if (failure == null) {
                 return member.state().get();
             }

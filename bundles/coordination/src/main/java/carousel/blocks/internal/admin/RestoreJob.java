@@ -73,16 +73,16 @@ final class RestoreJob {
                             + maxStateBytes
                             + " (maxStateBytes). Raise the limit and the heap on all members.");
         }
-        // After the barrier, this member knows the stamps that the group has issued.
-        after(member.replica().readBarrier(), () -> raiseStamps(summary));
+        // After the barrier, this member knows the revisions that the group has issued.
+        after(member.replica().readBarrier(), () -> raiseRevisions(summary));
     }
 
     /**
      * The backup may come from a lost group whose clocks were ahead. Resources outside the cluster remember its tokens,
-     * so the stamps rise before the swap grants any lock (Z-15).
+     * so the revisions rise before the swap grants any lock (Z-15).
      */
-    private void raiseStamps(Summary summary) {
-        after(member.replica().raiseStamps(summary.stamp()), () -> begin(summary));
+    private void raiseRevisions(Summary summary) {
+        after(member.replica().raiseRevisions(summary.revision()), () -> begin(summary));
     }
 
     private void begin(Summary summary) throws IOException {
@@ -98,7 +98,8 @@ final class RestoreJob {
             afterAccepted(member.replica().submit(RestoreCommands.stage(id, batch)), () -> stageNext(summary));
             return;
         }
-        // The group, the size and the stamp were checked in the first pass, so this one must have read the same bytes.
+        // The group, the size and the revision were checked in the first pass, so this one must have read the same
+        // bytes.
         if (!source.summary().equals(summary)) {
             throw new IOException("The backup " + file + " changed during the restore. Nothing was restored.");
         }

@@ -26,6 +26,9 @@ import org.slf4j.LoggerFactory;
  *
  * <p>The threads exit when they are idle. There is nothing to close, and futures can still fail after their owner has
  * been closed.
+ *
+ * <p>The common pool is never used. Passing a result to a callback thread costs time, but blocked application code then
+ * cannot stop the protocol.
  */
 public final class Callbacks {
     private static final Logger LOG = LoggerFactory.getLogger(Callbacks.class);

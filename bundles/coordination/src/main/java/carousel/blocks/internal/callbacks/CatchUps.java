@@ -59,7 +59,8 @@ public final class CatchUps {
         if (covered.isEmpty()) {
             return;
         }
-        callbacks.whenDone(replica.readBarrier(), (done, failure) -> {
+        // The barrier can complete on the event loop, and there can be thousands of tasks.
+        callbacks.whenDone(callbacks.toOwn(replica.readBarrier()), (done, failure) -> {
             if (failure != null) {
                 callbacks.schedule(RETRY_DELAY, this::awaitAvailable);
                 return;

@@ -62,6 +62,10 @@ public final class MapWatches<V> {
         }
     }
 
+    public boolean isWatched(String table) {
+        return watched.containsKey(table);
+    }
+
     /** Reports that a table's current version differs from the previous one in at most these distinct keys. */
     public void entriesChanged(String table, Collection<String> keys) {
         Watched<V> watches = watched.get(table);

@@ -40,13 +40,13 @@ public final class StateMachineAdapter implements Machine {
     }
 
     @Override
-    public byte[] apply(ReplicaMember sender, long stamp, ByteBuffer command) {
-        return changing().apply(sender.address(), stamp, command);
+    public byte[] apply(ReplicaMember sender, long revision, ByteBuffer command) {
+        return changing().apply(sender.address(), revision, command);
     }
 
     @Override
-    public void membersChanged(List<ReplicaMember> members, long stamp) {
-        changing().membersChanged(members.stream().map(ReplicaMember::address).toList(), stamp);
+    public void membersChanged(List<ReplicaMember> members, long revision) {
+        changing().membersChanged(members.stream().map(ReplicaMember::address).toList(), revision);
     }
 
     @Override

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * only with the first advance whose sender has seen the write.
  */
 public final class Expiries {
-    /** No entry has a time to live. The clock exists only while one has, so such a state has the format of 0.4.0. */
+    /** No entry has a time to live. The clock exists only while one has. */
     public static final Expiries NONE = new Expiries(Tree.empty(), Tree.empty(), Tree.empty(), 0, 0, 0);
 
     /** Longer times are shortened to this, which is about 290 years, so that no sum overflows. */
@@ -28,12 +28,12 @@ public final class Expiries {
     /**
      * The time to live of one entry.
      *
-     * @param stamp the stamp of the write, or 0 once the time has started
+     * @param revision the revision of the write, or 0 once the time has started
      * @param millis the time to live, or once it has started, the value of the clock at which the entry expires
      */
-    record Expiry(String table, String key, long stamp, long millis) {
+    record Expiry(String table, String key, long revision, long millis) {
         private boolean hasStarted() {
-            return stamp == 0;
+            return revision == 0;
         }
 
         private String id() {
@@ -41,7 +41,7 @@ public final class Expiries {
         }
 
         private String position() {
-            return Tree.sortKey(hasStarted() ? millis : stamp) + id();
+            return Tree.sortKey(hasStarted() ? millis : revision) + id();
         }
     }
 
@@ -54,22 +54,22 @@ public final class Expiries {
     private final Tree<Expiry> started;
 
     private final long clockMillis;
-    private final long clockStamp;
-    private final long lastWriteStamp;
+    private final long clockRevision;
+    private final long lastWriteRevision;
 
     private Expiries(
             Tree<Expiry> byId,
             Tree<Expiry> unstarted,
             Tree<Expiry> started,
             long clockMillis,
-            long clockStamp,
-            long lastWriteStamp) {
+            long clockRevision,
+            long lastWriteRevision) {
         this.byId = byId;
         this.unstarted = unstarted;
         this.started = started;
         this.clockMillis = clockMillis;
-        this.clockStamp = clockStamp;
-        this.lastWriteStamp = lastWriteStamp;
+        this.clockRevision = clockRevision;
+        this.lastWriteRevision = lastWriteRevision;
     }
 
     public boolean isEmpty() {
@@ -80,14 +80,14 @@ public final class Expiries {
         return clockMillis;
     }
 
-    /** Returns the stamp of the command that set the clock. It identifies the value that an advance builds on. */
-    long clockStamp() {
-        return clockStamp;
+    /** Returns the revision of the command that set the clock. It identifies the value that an advance builds on. */
+    long clockRevision() {
+        return clockRevision;
     }
 
-    /** Returns a stamp that covers all times that have not started, and no later write. Members may differ in it. */
-    long lastWriteStamp() {
-        return lastWriteStamp;
+    /** Returns a revision that covers all times that have not started, and no later write. Members may differ in it. */
+    long lastWriteRevision() {
+        return lastWriteRevision;
     }
 
     boolean hasUnstarted() {
@@ -130,8 +130,8 @@ public final class Expiries {
                 expiry.hasStarted() ? unstarted : unstarted.with(expiry.position(), expiry),
                 expiry.hasStarted() ? started.with(expiry.position(), expiry) : started,
                 clockMillis,
-                clockStamp == 0 ? expiry.stamp() : clockStamp,
-                Math.max(lastWriteStamp, expiry.stamp()));
+                clockRevision == 0 ? expiry.revision() : clockRevision,
+                Math.max(lastWriteRevision, expiry.revision()));
     }
 
     /** Removes a time that is present. */
@@ -144,22 +144,22 @@ public final class Expiries {
                 expiry.hasStarted() ? unstarted : unstarted.with(expiry.position(), null),
                 expiry.hasStarted() ? started.with(expiry.position(), null) : started,
                 clockMillis,
-                clockStamp,
-                lastWriteStamp);
+                clockRevision,
+                lastWriteRevision);
     }
 
-    Expiries withClock(long millis, long stamp) {
-        return new Expiries(byId, unstarted, started, millis, stamp, lastWriteStamp);
+    Expiries withClock(long millis, long revision) {
+        return new Expiries(byId, unstarted, started, millis, revision, lastWriteRevision);
     }
 
-    /** Starts the times of the writes up to a stamp, at the present value of the clock. */
-    Expiries withStarted(long seenStamp, int limit) {
+    /** Starts the times of the writes up to a revision, at the present value of the clock. */
+    Expiries withStarted(long seenRevision, int limit) {
         Tree<Expiry> all = byId;
         Tree<Expiry> waiting = unstarted;
         Tree<Expiry> running = started;
         for (Map.Entry<String, Expiry> entry : unstarted.entries()) {
             Expiry written = entry.getValue();
-            if (written.stamp() > seenStamp || unstarted.size() - waiting.size() >= limit) {
+            if (written.revision() > seenRevision || unstarted.size() - waiting.size() >= limit) {
                 break;
             }
             Expiry begun = new Expiry(written.table(), written.key(), 0, clockMillis + written.millis());
@@ -167,7 +167,7 @@ public final class Expiries {
             waiting = waiting.with(entry.getKey(), null);
             running = running.with(begun.position(), begun);
         }
-        return new Expiries(all, waiting, running, clockMillis, clockStamp, lastWriteStamp);
+        return new Expiries(all, waiting, running, clockMillis, clockRevision, lastWriteRevision);
     }
 
     /** Returns the first of the times that the clock has reached. */

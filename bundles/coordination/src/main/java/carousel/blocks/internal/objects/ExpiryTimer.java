@@ -57,7 +57,7 @@ public final class ExpiryTimer {
      *     latency of the commands does not add up
      */
     public synchronized void changed(Expiries next, boolean isOwnAdvance) {
-        if (next.clockStamp() != expiries.clockStamp() && !isOwnAdvance) {
+        if (next.clockRevision() != expiries.clockRevision() && !isOwnAdvance) {
             // The local time is rounded down, which must not make the clock gain a millisecond.
             offsetMillis = next.clockMillis() - environment.monotonicMillis() - 1;
         }
@@ -125,7 +125,7 @@ public final class ExpiryTimer {
             return null;
         }
         isSending = true;
-        return ObjectCommands.advanceClock(expiries.clockStamp(), clockMillis(), expiries.lastWriteStamp());
+        return ObjectCommands.advanceClock(expiries.clockRevision(), clockMillis(), expiries.lastWriteRevision());
     }
 
     /** A failed advance needs no handling, because the next one covers its time. */

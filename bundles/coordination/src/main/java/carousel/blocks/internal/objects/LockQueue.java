@@ -59,7 +59,7 @@ public final class LockQueue {
         return holder;
     }
 
-    /** Returns the holder's fencing token, which is the stamp of the change that granted the lock, or 0. */
+    /** Returns the holder's fencing token, which is the revision of the change that granted the lock, or 0. */
     public long token() {
         return token;
     }
@@ -89,10 +89,16 @@ public final class LockQueue {
         return holder != null && token == fencingToken;
     }
 
+    /** Returns whether the next ticket belongs to another member than the holder's. */
+    boolean passesToAnotherMember() {
+        Map.Entry<String, Ticket> next = waiters.first();
+        return holder != null && next != null && !next.getValue().member().equals(holder.member());
+    }
+
     /** Appends a ticket, unless it is already queued. */
-    public LockQueue with(Ticket ticket, long stamp) {
+    public LockQueue with(Ticket ticket, long revision) {
         if (holder == null) {
-            return new LockQueue(ticket, stamp, waiters, positions, nextPosition);
+            return new LockQueue(ticket, revision, waiters, positions, nextPosition);
         }
         if (contains(ticket)) {
             return this;
@@ -102,21 +108,21 @@ public final class LockQueue {
                 holder, token, waiters.with(position, ticket), positions.with(ticket.id(), position), nextPosition + 1);
     }
 
-    /** Ends the current grant. The next ticket, if there is one, holds the lock with the stamp as its token. */
-    public LockQueue withoutHolder(long stamp) {
+    /** Ends the current grant. The next ticket, if there is one, holds the lock with the revision as its token. */
+    public LockQueue withoutHolder(long revision) {
         Map.Entry<String, Ticket> next = waiters.first();
         if (next == null) {
             return FREE;
         }
         Ticket granted = next.getValue();
         return new LockQueue(
-                granted, stamp, waiters.with(next.getKey(), null), positions.with(granted.id(), null), nextPosition);
+                granted, revision, waiters.with(next.getKey(), null), positions.with(granted.id(), null), nextPosition);
     }
 
     /** Removes a ticket, whether it holds the lock or waits. Returns this object if the ticket is not queued. */
-    public LockQueue without(Ticket ticket, long stamp) {
+    public LockQueue without(Ticket ticket, long revision) {
         if (ticket.equals(holder)) {
-            return withoutHolder(stamp);
+            return withoutHolder(revision);
         }
         Tree.Place<String> place = positions.find(ticket.id());
         String position = place.value();
@@ -126,11 +132,11 @@ public final class LockQueue {
     }
 
     /** Removes all matching tickets. Returns this object if none matches. */
-    public LockQueue withoutAll(Predicate<Ticket> isRemoved, long stamp) {
+    public LockQueue withoutAll(Predicate<Ticket> isRemoved, long revision) {
         LockQueue rest = this;
         for (Ticket ticket : tickets()) {
             if (isRemoved.test(ticket)) {
-                rest = rest.without(ticket, stamp);
+                rest = rest.without(ticket, revision);
             }
         }
         return rest;

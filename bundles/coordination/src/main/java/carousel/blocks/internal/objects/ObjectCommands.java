@@ -2,6 +2,7 @@ package carousel.blocks.internal.objects;
 
 import carousel.common.wire.Decoder;
 import carousel.common.wire.Encoder;
+import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -23,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * u8 10  RESTORE_SWAP     i64 id
  * u8 11  RESTORE_ABORT    i64 id
  * u8 12  PUT_EXPIRING     the fields of PUT, i64 time to live in ms
- * u8 13  ADVANCE_CLOCK    i64 stamp of the previous value, i64 value in ms, i64 stamp of the last write seen
+ * u8 13  ADVANCE_CLOCK    i64 revision of the previous value, i64 value in ms, i64 revision of the last write seen
  * result of 1, 2 and 12   array previous value; or no bytes if the state would exceed the limit
  * result of 6 to 11       u8 1 if it took effect, otherwise 0; or no bytes if the state would exceed the limit
  * </pre>
@@ -88,12 +89,12 @@ public final class ObjectCommands {
     }
 
     /** Returns a command that sets the clock of the {@link Expiries}, unless another one has set it since. */
-    static ByteBuffer advanceClock(long previousStamp, long clockMillis, long seenStamp) {
+    static ByteBuffer advanceClock(long previousRevision, long clockMillis, long seenRevision) {
         return new Encoder()
                 .putByte(ADVANCE_CLOCK)
-                .putLong(previousStamp)
+                .putLong(previousRevision)
                 .putLong(clockMillis)
-                .putLong(seenStamp)
+                .putLong(seenRevision)
                 .toBuffer();
     }
 
@@ -123,6 +124,15 @@ public final class ObjectCommands {
             case RELEASE -> RELEASE;
         };
         return new Encoder().putByte(kind).putString(name).putLong(number).toBuffer();
+    }
+
+    /** Returns the table or the lock with which a command begins, or null if the command is malformed. */
+    static @Nullable String name(byte[] command) {
+        try {
+            return new Decoder(ByteBuffer.wrap(command, 1, command.length - 1)).getString();
+        } catch (BufferUnderflowException | IllegalArgumentException e) {
+            return null;
+        }
     }
 
     /** Returns whether a {@link #lock} command was rejected because of {@link ObjectMachine#MAX_TICKETS}. */

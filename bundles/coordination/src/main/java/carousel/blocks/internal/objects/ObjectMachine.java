@@ -30,14 +30,22 @@ public final class ObjectMachine implements Machine {
     /** The limit of the requests for all locks. Each needs 200 to 450 bytes. It is a rule of the replicated log. */
     public static final int MAX_TICKETS = 100_000;
 
+    private static final int MAX_BRIEF_BYTES = 4 << 10;
     private static final byte[] NO_RESULT = {};
     private static final byte[] ACCEPTED = {1};
     private static final byte[] DECLINED = {0};
 
-    /** Learns of changes on the machine's thread, after {@link #state} shows them. Its methods must not block. */
+    /**
+     * Learns of changes on the thread that applies them, after {@link #state} shows them. Its methods must not block.
+     */
     public interface Observer {
         /** Reports all keys of a table that one command may have changed, each once. */
         void entriesChanged(String table, Collection<String> keys);
+
+        /** Returns whether a change of a table has listeners, of which there can be any number. Thread-safe. */
+        default boolean isWatched(String table) {
+            return false;
+        }
 
         /** Reports a new version of the expiries, and the member whose advance of the clock caused it, if any. */
         default void expiriesChanged(Expiries expiries, @Nullable ReplicaMember advancer) {}
@@ -61,7 +69,7 @@ public final class ObjectMachine implements Machine {
     private final Observer observer;
     private final MemoryLimits limits;
 
-    /** Written only by the machine's thread. */
+    /** Written only by the replica's calls, which never overlap. */
     private volatile SharedState state = SharedState.EMPTY;
 
     /** The number of tickets in all queues of {@link #state}. */
@@ -92,11 +100,32 @@ public final class ObjectMachine implements Machine {
     }
 
     @Override
-    public byte[] apply(ReplicaMember sender, long stamp, ByteBuffer bytes) {
+    public boolean isHandOver(byte[] command) {
+        String lock = command.length > 0 && command[0] == ObjectCommands.RELEASE ? ObjectCommands.name(command) : null;
+        return lock != null && state.lock(lock).passesToAnotherMember();
+    }
+
+    @Override
+    public boolean isBrief(byte[] command) {
+        if (command.length == 0 || command.length > MAX_BRIEF_BYTES) {
+            return false;
+        }
+        return switch (command[0]) {
+            case ObjectCommands.ENQUEUE, ObjectCommands.ENQUEUE_IF_FREE, ObjectCommands.RELEASE -> true;
+            case ObjectCommands.PUT, ObjectCommands.PUT_EXPIRING, ObjectCommands.ADD -> {
+                String table = ObjectCommands.name(command);
+                yield table != null && !observer.isWatched(table);
+            }
+            default -> false;
+        };
+    }
+
+    @Override
+    public byte[] apply(ReplicaMember sender, long revision, ByteBuffer bytes) {
         Decoder command = new Decoder(bytes);
         int kind = command.getByte();
         Expiries before = state.expiries();
-        byte[] result = execute(kind, sender, stamp, command);
+        byte[] result = execute(kind, sender, revision, command);
         Staging staging = state.staging();
         limits.requireHeapFor(
                 Math.max(state.bytes(), staging == null ? 0 : staging.entries().bytes()));
@@ -107,30 +136,30 @@ public final class ObjectMachine implements Machine {
         return result;
     }
 
-    private byte[] execute(int kind, ReplicaMember sender, long stamp, Decoder command) {
+    private byte[] execute(int kind, ReplicaMember sender, long revision, Decoder command) {
         return switch (kind) {
             case ObjectCommands.PUT, ObjectCommands.PUT_EXPIRING, ObjectCommands.ADD ->
-                changeEntry(kind, sender, stamp, command);
+                changeEntry(kind, sender, revision, command);
             case ObjectCommands.ADVANCE_CLOCK -> {
-                advanceClock(stamp, command);
+                advanceClock(revision, command);
                 yield NO_RESULT;
             }
             case ObjectCommands.ENQUEUE, ObjectCommands.ENQUEUE_IF_FREE, ObjectCommands.RELEASE ->
-                changeLock(kind, command.getString(), new Ticket(command.getLong(), sender), stamp);
-            case ObjectCommands.TRANSACTION -> transact(sender, stamp, command);
+                changeLock(kind, command.getString(), new Ticket(command.getLong(), sender), revision);
+            case ObjectCommands.TRANSACTION -> transact(sender, revision, command);
             case ObjectCommands.FORCE_RELEASE ->
-                forceRelease(command.getList(Decoder::getString), command.getLong(), stamp);
+                forceRelease(command.getList(Decoder::getString), command.getLong(), revision);
             case ObjectCommands.RESTORE_BEGIN,
                     ObjectCommands.RESTORE_STAGE,
                     ObjectCommands.RESTORE_SWAP,
-                    ObjectCommands.RESTORE_ABORT -> restoreBackup(kind, sender, stamp, command);
+                    ObjectCommands.RESTORE_ABORT -> restoreBackup(kind, sender, revision, command);
             default ->
                 throw ObjectCommands.unknown(
                         "A command of the unknown kind " + kind + " was sent by " + sender.address());
         };
     }
 
-    private byte[] changeEntry(int kind, ReplicaMember sender, long stamp, Decoder command) {
+    private byte[] changeEntry(int kind, ReplicaMember sender, long revision, Decoder command) {
         String name = command.getString();
         String key = command.getString();
         long limitBytes = command.getLong();
@@ -152,7 +181,7 @@ public final class ObjectMachine implements Machine {
         boolean isUpdate = isUpgraded && flags == ObjectCommands.CONDITIONAL && previous != null && value != null;
         SharedState next = isUpdate ? before.withValue(name, place, value) : before.withEntry(name, place, value);
         if (kind == ObjectCommands.PUT_EXPIRING) {
-            next = next.withExpiry(new Expiry(name, place.key(), stamp, command.getLong()));
+            next = next.withExpiry(new Expiry(name, place.key(), revision, command.getLong()));
         } else if ((flags & ObjectCommands.EPHEMERAL) != 0 && value != null) {
             next = next.withOwner(name, key, sender);
         }
@@ -164,12 +193,13 @@ public final class ObjectMachine implements Machine {
         return ObjectCommands.encodePrevious(previous);
     }
 
-    private void advanceClock(long stamp, Decoder command) {
-        if (command.getLong() != state.expiries().clockStamp()) {
+    private void advanceClock(long revision, Decoder command) {
+        if (command.getLong() != state.expiries().clockRevision()) {
             return;
         }
         int limit = isUpgraded ? Expiries.MAX_PER_ADVANCE : Integer.MAX_VALUE;
-        Expiries advanced = state.expiries().withClock(command.getLong(), stamp).withStarted(command.getLong(), limit);
+        Expiries advanced =
+                state.expiries().withClock(command.getLong(), revision).withStarted(command.getLong(), limit);
         SharedState next = state.withExpiries(advanced, 0);
         Map<String, List<String>> removed = new LinkedHashMap<>();
         for (Expiry expiry : advanced.ended(limit)) {
@@ -185,12 +215,12 @@ public final class ObjectMachine implements Machine {
         return next.bytes() <= limitBytes || next.bytes() <= state.bytes();
     }
 
-    private byte[] transact(ReplicaMember sender, long stamp, Decoder command) {
+    private byte[] transact(ReplicaMember sender, long revision, Decoder command) {
         long limitBytes = command.getLong();
         Map<String, Set<String>> written = new LinkedHashMap<>();
         SharedState next = TransactionCommand.evaluate(
                 state,
-                new TransactionCommand.Context(sender, stamp, isUpgraded),
+                new TransactionCommand.Context(sender, revision, isUpgraded),
                 command,
                 (table, key) -> written.computeIfAbsent(table, name -> new LinkedHashSet<>())
                         .add(key));
@@ -206,13 +236,13 @@ public final class ObjectMachine implements Machine {
         return ACCEPTED;
     }
 
-    private byte[] forceRelease(List<String> names, long token, long stamp) {
+    private byte[] forceRelease(List<String> names, long token, long revision) {
         byte[] result = DECLINED;
         for (String name : names) {
             LockQueue queue = state.lock(name);
             // The operator saw an older state. The token keeps the command from hitting a later holder.
             if (queue.isHeldWith(token)) {
-                setLock(name, queue.withoutHolder(stamp));
+                setLock(name, queue.withoutHolder(revision));
                 observer.lockRevoked(Objects.requireNonNull(queue.holder()));
                 result = ACCEPTED;
             }
@@ -220,8 +250,8 @@ public final class ObjectMachine implements Machine {
         return result;
     }
 
-    private byte[] restoreBackup(int kind, ReplicaMember sender, long stamp, Decoder command) {
-        SharedState next = RestoreCommands.evaluate(state, kind, sender, stamp, command);
+    private byte[] restoreBackup(int kind, ReplicaMember sender, long revision, Decoder command) {
+        SharedState next = RestoreCommands.evaluate(state, kind, sender, revision, command);
         if (next == null) {
             return DECLINED;
         }
@@ -233,15 +263,15 @@ public final class ObjectMachine implements Machine {
         return ACCEPTED;
     }
 
-    private byte[] changeLock(int kind, String name, Ticket ticket, long stamp) {
+    private byte[] changeLock(int kind, String name, Ticket ticket, long revision) {
         LockQueue queue = state.lock(name);
         if (kind == ObjectCommands.RELEASE) {
-            setLock(name, queue.without(ticket, stamp));
+            setLock(name, queue.without(ticket, revision));
         } else if (kind == ObjectCommands.ENQUEUE || queue.holder() == null) {
             if (isUpgraded && tickets >= MAX_TICKETS && !queue.contains(ticket)) {
                 return DECLINED;
             }
-            setLock(name, queue.with(ticket, stamp));
+            setLock(name, queue.with(ticket, revision));
         }
         return NO_RESULT;
     }
@@ -264,7 +294,7 @@ public final class ObjectMachine implements Machine {
     }
 
     @Override
-    public void membersChanged(List<ReplicaMember> members, long stamp) {
+    public void membersChanged(List<ReplicaMember> members, long revision) {
         Set<ReplicaMember> present = Set.copyOf(members);
         Staging staging = state.staging();
         if (staging != null && !present.contains(staging.owner())) {
@@ -279,7 +309,7 @@ public final class ObjectMachine implements Machine {
             }
         }
         for (Map.Entry<String, LockQueue> lock : state.locks().entries()) {
-            setLock(lock.getKey(), lock.getValue().withoutAll(ticket -> !present.contains(ticket.member()), stamp));
+            setLock(lock.getKey(), lock.getValue().withoutAll(ticket -> !present.contains(ticket.member()), revision));
         }
     }
 

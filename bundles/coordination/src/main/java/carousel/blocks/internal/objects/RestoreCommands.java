@@ -49,7 +49,7 @@ public final class RestoreCommands {
 
     /** Returns the state after a command, or null if the command belongs to a restore that has ended. */
     static @Nullable SharedState evaluate(
-            SharedState state, int kind, ReplicaMember sender, long stamp, Decoder command) {
+            SharedState state, int kind, ReplicaMember sender, long revision, Decoder command) {
         long id = command.getLong();
         if (kind == ObjectCommands.RESTORE_BEGIN) {
             // The later restore wins. If it had to wait, one that hangs on a stalled disk would block all others.
@@ -61,24 +61,24 @@ public final class RestoreCommands {
         }
         return switch (kind) {
             case ObjectCommands.RESTORE_STAGE ->
-                state.withStaging(new Staging(id, staging.owner(), withBatch(staging.entries(), stamp, command)));
-            case ObjectCommands.RESTORE_SWAP -> swapped(state, staging.entries(), stamp);
+                state.withStaging(new Staging(id, staging.owner(), withBatch(staging.entries(), revision, command)));
+            case ObjectCommands.RESTORE_SWAP -> swapped(state, staging.entries(), revision);
             default -> state.withStaging(null);
         };
     }
 
-    private static SharedState withBatch(SharedState entries, long stamp, Decoder batch) {
+    private static SharedState withBatch(SharedState entries, long revision, Decoder batch) {
         SharedState[] result = {entries};
         EntryBatch.read(batch, (table, key, value, timeToLiveMillis) -> {
             result[0] = result[0].withEntry(table, key, value);
             if (timeToLiveMillis != 0) { // The time starts after the swap, because only the visible clock advances.
-                result[0] = result[0].withExpiry(new Expiry(table, key, stamp, timeToLiveMillis));
+                result[0] = result[0].withExpiry(new Expiry(table, key, revision, timeToLiveMillis));
             }
         });
         return result[0];
     }
 
-    private static SharedState swapped(SharedState live, SharedState staged, long stamp) {
+    private static SharedState swapped(SharedState live, SharedState staged, long revision) {
         SharedState next = staged.withLocks(live.locks());
         // An ephemeral entry describes a running member, which would not know that it has to put the entry again.
         for (Map.Entry<String, Ephemeral> entry : live.ephemerals().entries()) {
@@ -88,7 +88,7 @@ public final class RestoreCommands {
         }
         // A holder may have read entries that no longer exist. Ending its grant makes its ifHeld conditions false.
         for (Map.Entry<String, LockQueue> lock : live.locks().entries()) {
-            next = next.withLock(lock.getKey(), lock.getValue().withoutHolder(stamp));
+            next = next.withLock(lock.getKey(), lock.getValue().withoutHolder(revision));
         }
         return next;
     }

@@ -32,12 +32,10 @@ import org.jspecify.annotations.Nullable;
  * u8 4  TICKET     i64 number, member
  * u8 5  LOCK       string name, i64 token; takes the tickets since the previous lock
  * u8 6  STAGING    i64 id, member owner; the tables that follow are those of a restore in progress
- * u8 7  CLOCK      i64 value in ms, i64 stamp; only if an entry has a time to live
- * u8 8  EXPIRY     string table, string key, i64 stamp, i64 ms; follows its entry and the clock
+ * u8 7  CLOCK      i64 value in ms, i64 revision; only if an entry has a time to live
+ * u8 8  EXPIRY     string table, string key, i64 revision, i64 ms; follows its entry and the clock
  * member           i32 node id, i32 process id, i64 incarnation
  * </pre>
- *
- * <p>Releases before 0.5.0 reject a snapshot with a CLOCK record.
  */
 final class StateChunks {
     private static final byte TABLE = 1;
@@ -94,7 +92,7 @@ final class StateChunks {
                 chunk.putByte(TABLE).putString(table.getKey());
                 entries = table.getValue().entries().iterator();
             } else if (!clock.isEmpty()) {
-                chunk.putByte(CLOCK).putLong(clock.clockMillis()).putLong(clock.clockStamp());
+                chunk.putByte(CLOCK).putLong(clock.clockMillis()).putLong(clock.clockRevision());
                 expiries = clock.entries().iterator();
                 clock = Expiries.NONE;
             } else if (expiries.hasNext()) {
@@ -102,7 +100,7 @@ final class StateChunks {
                 chunk.putByte(EXPIRY)
                         .putString(expiry.table())
                         .putString(expiry.key())
-                        .putLong(expiry.stamp())
+                        .putLong(expiry.revision())
                         .putLong(expiry.millis());
             } else if (ephemerals.hasNext()) {
                 Ephemeral entry = ephemerals.next().getValue();

@@ -34,7 +34,7 @@ public final class TransactionCommand {
     private static final byte ADD = 6;
 
     /** What a transaction depends on besides the state and its steps. */
-    record Context(ReplicaMember sender, long stamp, boolean isUpgraded) {}
+    record Context(ReplicaMember sender, long revision, boolean isUpgraded) {}
 
     /** @param number the time to live or the delta */
     @SuppressWarnings("ArrayRecordComponent") // Instances are never compared.
@@ -145,7 +145,7 @@ public final class TransactionCommand {
         }
         SharedState next = state.withEntry(table, place, value);
         return switch (write.kind()) {
-            case EXPIRING -> next.withExpiry(new Expiry(table, write.key(), context.stamp(), write.number()));
+            case EXPIRING -> next.withExpiry(new Expiry(table, write.key(), context.revision(), write.number()));
             case EPHEMERAL -> next.withOwner(table, write.key(), context.sender());
             default -> next;
         };

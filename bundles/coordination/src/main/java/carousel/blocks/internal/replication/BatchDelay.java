@@ -2,6 +2,7 @@ package carousel.blocks.internal.replication;
 
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,22 +16,50 @@ public final class BatchDelay {
 
     private static final long MAX_NANOS = 1_000_000;
 
+    /** Clients that have submitted nothing this long after the last commit are no longer expected. */
+    static final long EXPIRY_NANOS = 2_000_000;
+
+    private final LongSupplier clockNanos;
+
     /** The committed commands whose clients have not submitted another one. */
     private final AtomicInteger expected = new AtomicInteger();
 
+    private volatile long lastCommitNanos;
+
+    /** Whether a command has arrived that others are expected to follow. */
     private volatile boolean hasSubmission;
+
     private volatile @Nullable Thread waiting;
 
+    public BatchDelay(LongSupplier clockNanos) {
+        this.clockNanos = clockNanos;
+    }
+
     public void committed() {
+        long nowNanos = clockNanos.getAsLong();
+        if (nowNanos - lastCommitNanos > EXPIRY_NANOS) {
+            expected.set(0);
+        }
+        lastCommitNanos = nowNanos;
         expected.incrementAndGet();
     }
 
-    /** Call this after queueing a command and before waking the thread that sends it. */
-    public void submitted() {
-        hasSubmission = true;
-        if (expected.get() > 0 && expected.decrementAndGet() <= 0) {
+    /**
+     * Counts a command. Call this after queueing it and before waking the thread that sends it.
+     *
+     * @param isUrgent whether the command must not wait for others
+     * @return whether further commands are expected, so that {@link #await} waits
+     */
+    public boolean submitted(boolean isUrgent) {
+        if (isUrgent || clockNanos.getAsLong() - lastCommitNanos > EXPIRY_NANOS) {
+            expected.set(0);
+        }
+        boolean expectsMore = expected.get() > 0 && expected.decrementAndGet() > 0;
+        hasSubmission = expectsMore;
+        if (!expectsMore) {
             LockSupport.unpark(waiting);
         }
+        return expectsMore;
     }
 
     /** Waits for the expected commands if the first of them has arrived. Only one thread at a time may call this. */
@@ -39,9 +68,9 @@ public final class BatchDelay {
             return;
         }
         waiting = Thread.currentThread();
-        long startNanos = System.nanoTime();
+        long startNanos = clockNanos.getAsLong();
         long endNanos = startNanos;
-        for (long nowNanos = startNanos; expected.get() > 0; nowNanos = System.nanoTime()) {
+        for (long nowNanos = startNanos; expected.get() > 0; nowNanos = clockNanos.getAsLong()) {
             if (hasSubmission && nowNanos - startNanos < MAX_NANOS) {
                 hasSubmission = false;
                 endNanos = nowNanos + PAUSE_NANOS;

@@ -1,7 +1,7 @@
 package carousel.blocks.internal.replication;
 
 import carousel.api.cpg.GroupMember;
-import carousel.blocks.internal.replication.log.Lineage;
+import carousel.blocks.internal.raft.log.ClusterId;
 import java.nio.ByteBuffer;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
@@ -53,7 +53,7 @@ public interface Replica extends AutoCloseable {
     CompletableFuture<Void> continueAfterLoss();
 
     /**
-     * Founds an empty state although one has existed, or may exist on an absent voter (Z-9). Members must run on a
+     * Bootstraps an empty state although one has existed, or may exist on an absent voter (Z-9). Members must run on a
      * majority of the voters' nodes. Fails if a reachable member has a state.
      */
     CompletableFuture<Void> startEmpty();
@@ -64,8 +64,8 @@ public interface Replica extends AutoCloseable {
      */
     CompletableFuture<Void> forceRecovery();
 
-    /** Makes all later stamps exceed a number, and also those that any lineage has issued so far (Z-15). */
-    CompletableFuture<Void> raiseStamps(long minimum);
+    /** Makes all later revisions exceed a number, and also those that any earlier cluster has issued so far (Z-15). */
+    CompletableFuture<Void> raiseRevisions(long minimum);
 
     /**
      * Replaces the addresses, provided that the group has an earlier version (Z-17). The future completes when {@link
@@ -73,8 +73,8 @@ public interface Replica extends AutoCloseable {
      */
     CompletableFuture<Void> changeAddresses(NodeAddresses next);
 
-    /** Replaces the voters of the settings, with which this member would found a new state. */
-    void setFounders(Voters voters);
+    /** Replaces the voters of the settings, with which this member would bootstrap a new state. */
+    void setInitialVoters(Voters voters);
 
     /** Replaces the previous restriction. Operations that are submitted afterwards are subject to the new one. */
     void restrict(Restriction restriction);
@@ -82,9 +82,12 @@ public interface Replica extends AutoCloseable {
     /** Makes this member end the state STATE_LOST by itself, once all leases of the lost majority have ended (Z-11). */
     void enableAutoContinue();
 
-    /** Returns the lineage of this member's state, {@link Lineage#NONE} without a state, or null while it reads its disk. */
+    /**
+     * Returns the cluster id of this member's state, {@link ClusterId#NONE} without a state, or null while it reads its
+     * disk.
+     */
     @Nullable
-    Lineage lineage();
+    ClusterId clusterId();
 
     /**
      * Leaves the process group until {@link #rejoin}, so that this member's session ends without waiting for its lease.

@@ -11,7 +11,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param group the name of the process group
  * @param store an unopened store that the replica opens and closes, or null to keep the state only in memory
- * @param executor completes the replica's futures. With a direct executor, their callbacks must not block
+ * @param executor completes the replica's futures. With a direct executor, their callbacks can run on the node's event
+ *     loop, so they must be brief
  * @param timeout the time after which a pending operation fails
  * @param statusListener called on the protocol thread when the state, the reason, the voters, the sessions, the
  *     addresses or the conflict in the status changes. It must not block

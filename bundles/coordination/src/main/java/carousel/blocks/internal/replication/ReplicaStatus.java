@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param members the reachable members, including this one and those that do not vote
  * @param sessionNodes the nodes that have a member with a committed session, in ascending order
  * @param addresses the committed addresses
- * @param stamp the stamp of the last committed entry, which is at least that of the last applied one
+ * @param revision the revision of the last committed entry, which is at least that of the last applied one
  */
 public record ReplicaStatus(
         State state,
@@ -35,7 +35,7 @@ public record ReplicaStatus(
         List<GroupMember> members,
         List<Integer> sessionNodes,
         NodeAddresses addresses,
-        long stamp) {
+        long revision) {
     /** Returns this status for a member that has left its group. */
     public ReplicaStatus afterLeaving(State finalState, String why) {
         return new ReplicaStatus(
@@ -54,7 +54,7 @@ public record ReplicaStatus(
                 List.of(),
                 List.of(),
                 addresses,
-                stamp);
+                revision);
     }
 
     /** Whether a member serves requests, and why not. */
@@ -66,7 +66,7 @@ public record ReplicaStatus(
         NO_MAJORITY,
         /** Too many voters have lost their state. Operations fail until {@link Replica#continueAfterLoss}. */
         STATE_LOST,
-        /** Other members serve a state that was founded separately. Operations fail immediately. */
+        /** Other members serve a state that was bootstrapped separately. Operations fail immediately. */
         CONFLICT,
         /** The member's configuration or cluster name contradicts the group's, so it has left. */
         REJECTED,

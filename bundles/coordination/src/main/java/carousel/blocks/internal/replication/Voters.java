@@ -6,13 +6,14 @@ import java.util.Collection;
 import java.util.List;
 
 /**
- * The voters that a member is configured with. They found the group; afterwards the replicated configuration counts.
+ * The voters that a member is configured with. They bootstrap the group; afterwards the replicated configuration
+ * counts.
  *
  * @param count the number of voters
  * @param nodes their node ids in ascending order, or an empty list if any {@code count} nodes may vote
  */
 public record Voters(int count, List<Integer> nodes) {
-    /** For a member that never founds a group, such as a satellite. It votes only if the group names its node. */
+    /** For a member that never bootstraps a group, such as a satellite. It votes only if the group names its node. */
     public static final Voters NONE = new Voters(0, List.of());
 
     /** Returns the given nodes as voters. A member on another node does not vote until its node is added. */

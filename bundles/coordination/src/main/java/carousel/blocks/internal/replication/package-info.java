@@ -1,7 +1,6 @@
 /**
  * The contract of a replicated state machine: what a replica offers, and what it needs from its machine and its
- * environment. The subpackages implement it; {@code raft} uses {@code stream}, {@code message} and {@code log}, and
- * defines the terms.
+ * environment. The package {@code raft} implements it, and defines the terms.
  */
 @NullMarked
 package carousel.blocks.internal.replication;

@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * A {@link ReplicaStore} in a directory: a {@link Manifest}, log segments and a snapshot. The format and the order of the
- * writes are specified in docs/protocol/replication-storage.md.
+ * writes are specified in bundles/coordination/spec/replication-storage.md.
  *
  * <p>After the first I/O error every operation fails. A repeated fsync can succeed although the data was lost, so only
  * reopening the store establishes what the disk holds.

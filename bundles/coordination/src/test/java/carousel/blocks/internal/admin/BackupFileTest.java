@@ -33,7 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 class BackupFileTest {
     private static final int PREAMBLE_BYTES = 16;
     private static final long CREATED_MILLIS = 1_800_000_000_000L;
-    private static final long STAMP = 7_000_000_000_000_000_000L;
+    private static final long REVISION = 7_000_000_000_000_000_000L;
 
     @TempDir
     Path directory;
@@ -46,10 +46,10 @@ class BackupFileTest {
         tables = tables.with(table, entries.with(key, value));
     }
 
-    private Path write(long stamp) throws IOException {
+    private Path write(long revision) throws IOException {
         Path file = directory.resolve("backup" + ++files);
         SharedState state = new SharedState(tables, Tree.empty(), Expiries.NONE, Tree.empty(), 0, null);
-        BackupWriter.write(file, Coordinator.DEFAULT_GROUP, CREATED_MILLIS, stamp, state);
+        BackupWriter.write(file, Coordinator.DEFAULT_GROUP, CREATED_MILLIS, revision, state);
         return file;
     }
 
@@ -75,13 +75,13 @@ class BackupFileTest {
         put("mprices", "", new byte[0]);
         put("mprices", "bread", "2.50".getBytes(UTF_8));
         put("mprices", "crème", "1.20\n".getBytes(UTF_8));
-        Path file = write(STAMP);
+        Path file = write(REVISION);
         assertArrayEquals(recorded(), Files.readAllBytes(file));
         BackupReader.Summary summary = BackupReader.verify(file);
         assertEquals(
                 new Backup(Coordinator.DEFAULT_GROUP, Instant.ofEpochMilli(CREATED_MILLIS), 4, recorded().length),
                 summary.backup());
-        assertEquals(STAMP, summary.stamp());
+        assertEquals(REVISION, summary.revision());
     }
 
     @Test
@@ -131,7 +131,7 @@ class BackupFileTest {
         for (String key : List.of("a", "b", "c")) {
             put(table, key.repeat(Limits.MAX_KEY_BYTES), new byte[Limits.MAX_VALUE_BYTES]);
         }
-        Path file = write(STAMP);
+        Path file = write(REVISION);
         assertEquals(4, BackupReader.verify(file).backup().entries());
 
         byte[] bytes = Files.readAllBytes(file);
@@ -151,13 +151,13 @@ class BackupFileTest {
         for (String table : List.of("c", "unknown", "")) {
             tables = Tree.empty();
             put(table, "key", new byte[3]);
-            assertRejected("neither a valid map entry nor a valid counter", write(STAMP));
+            assertRejected("neither a valid map entry nor a valid counter", write(REVISION));
         }
     }
 
     @Test
     void namesTheCauseWhenTheFileCannotBeWritten() throws IOException {
-        Path existing = write(STAMP);
+        Path existing = write(REVISION);
         for (Path file : List.of(existing, directory, directory.resolve("missing/backup"))) {
             IOException failure =
                     assertThrows(IOException.class, () -> BackupWriter.write(file, "", 0, 0, SharedState.EMPTY));
@@ -165,6 +165,6 @@ class BackupFileTest {
             assertTrue(message.contains(Files.exists(file) ? "The file exists" : "No such file or directory"), message);
             assertTrue(message.contains(file.toString()), message);
         }
-        assertEquals(STAMP, BackupReader.verify(existing).stamp());
+        assertEquals(REVISION, BackupReader.verify(existing).revision());
     }
 }

@@ -24,27 +24,27 @@ class LockQueueTest {
         List<Ticket> expected = new ArrayList<>();
         LockQueue queue = LockQueue.FREE;
         long token = 0;
-        for (long stamp = 1; stamp <= 5000; stamp++) {
+        for (long revision = 1; revision <= 5000; revision++) {
             Ticket ticket = ticket(random.nextInt(40), random.nextInt(3));
             Ticket holder = queue.holder();
             assertEquals(expected.contains(ticket), queue.contains(ticket));
             int choice = random.nextInt(100);
             if (choice < 60) {
-                queue = queue.with(ticket, stamp);
+                queue = queue.with(ticket, revision);
                 if (!expected.contains(ticket)) {
                     expected.add(ticket);
                 }
             } else if (choice < 85) {
-                queue = queue.without(ticket, stamp);
+                queue = queue.without(ticket, revision);
                 expected.remove(ticket);
             } else if (choice < 99) {
-                queue = queue.withoutHolder(stamp);
+                queue = queue.withoutHolder(revision);
                 expected.remove(holder);
             } else {
-                queue = queue.withoutAll(other -> other.member().equals(ticket.member()), stamp);
+                queue = queue.withoutAll(other -> other.member().equals(ticket.member()), revision);
                 expected.removeIf(other -> other.member().equals(ticket.member()));
             }
-            token = expected.isEmpty() ? 0 : expected.get(0).equals(holder) ? token : stamp;
+            token = expected.isEmpty() ? 0 : expected.get(0).equals(holder) ? token : revision;
             assertEquals(expected, queue.tickets());
             assertEquals(token, queue.token());
         }

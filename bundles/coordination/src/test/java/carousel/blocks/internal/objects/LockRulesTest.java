@@ -46,7 +46,7 @@ class LockRulesTest {
     }
 
     @Test
-    void nextHolderGetsTheStampOfTheReleaseAsItsToken() {
+    void nextHolderGetsTheRevisionOfTheReleaseAsItsToken() {
         LockQueue next = queue.without(FIRST, 103);
 
         assertEquals(List.of(SECOND, THIRD), next.tickets());

@@ -14,6 +14,7 @@ import carousel.blocks.internal.objects.ObjectCommands.LockAction;
 import carousel.blocks.internal.replication.ChunkedSnapshots;
 import carousel.blocks.internal.replication.ReplicaMember;
 import java.nio.ByteBuffer;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.HexFormat;
 import java.util.List;
@@ -25,7 +26,7 @@ class ObjectMachineTest {
     private static final ReplicaMember TWO = new ReplicaMember(new GroupMember(2, 7), 10);
 
     private final ObjectMachine machine = new ObjectMachine(new Unobserved());
-    private long stamp = 100;
+    private long revision = 100;
 
     private static final class Unobserved implements ObjectMachine.Observer {
         @Override
@@ -48,11 +49,50 @@ class ObjectMachineTest {
     }
 
     private void apply(ReplicaMember sender, ByteBuffer command) {
-        machine.apply(sender, ++stamp, command);
+        machine.apply(sender, ++revision, command);
     }
 
     private void put(String table, String key, int flags, int bytes) {
         apply(ONE, ObjectCommands.put(table, key, Long.MAX_VALUE, flags, null, new byte[bytes]));
+    }
+
+    private static byte[] bytes(ByteBuffer command) {
+        byte[] bytes = new byte[command.remaining()];
+        command.get(bytes);
+        return bytes;
+    }
+
+    @Test
+    void releaseIsAHandOverOnlyIfAnotherMemberIsNext() {
+        byte[] release = bytes(ObjectCommands.lock(LockAction.RELEASE, "a", 1));
+        apply(ONE, ObjectCommands.lock(LockAction.ENQUEUE, "a", 1));
+        assertFalse(machine.isHandOver(release));
+        apply(ONE, ObjectCommands.lock(LockAction.ENQUEUE, "a", 2));
+        apply(TWO, ObjectCommands.lock(LockAction.ENQUEUE, "a", 1));
+        assertFalse(machine.isHandOver(release));
+
+        apply(ONE, ByteBuffer.wrap(release));
+
+        assertTrue(machine.isHandOver(bytes(ObjectCommands.lock(LockAction.RELEASE, "a", 2))));
+        assertFalse(machine.isHandOver(bytes(ObjectCommands.lock(LockAction.ENQUEUE, "a", 3))));
+        for (int length = 0; length < 6; length++) {
+            assertFalse(machine.isHandOver(Arrays.copyOf(release, length)), "a malformed command must not throw");
+        }
+    }
+
+    private boolean isBriefPut(int valueBytes) {
+        return machine.isBrief(bytes(ObjectCommands.put("table", "key", 0, 0, null, new byte[valueBytes])));
+    }
+
+    @Test
+    void onlySmallChangesOfOneEntryOrTicketAreBrief() {
+        assertTrue(isBriefPut(100));
+        assertTrue(machine.isBrief(bytes(ObjectCommands.lock(LockAction.RELEASE, "a", 1))));
+        assertFalse(isBriefPut(5000));
+        assertFalse(machine.isBrief(bytes(ObjectCommands.advanceClock(0, 0, 0))));
+        assertFalse(machine.isBrief(bytes(ObjectCommands.forceRelease(List.of("a"), 1))));
+        assertFalse(machine.isBrief(new byte[0]));
+        assertFalse(machine.isBrief(new byte[] {ObjectCommands.PUT}));
     }
 
     @Test
@@ -61,8 +101,8 @@ class ObjectMachineTest {
             put("table" + i % 3, "key" + i, i % 10 == 0 ? ObjectCommands.EPHEMERAL : 0, 1000);
         }
         for (String name : List.of("a", "b")) {
-            apply(ONE, ObjectCommands.lock(LockAction.ENQUEUE, name, stamp));
-            apply(TWO, ObjectCommands.lock(LockAction.ENQUEUE, name, stamp));
+            apply(ONE, ObjectCommands.lock(LockAction.ENQUEUE, name, revision));
+            apply(TWO, ObjectCommands.lock(LockAction.ENQUEUE, name, revision));
         }
         SharedState before = machine.state();
         ChunkedSnapshots.Snapshot snapshot = machine.snapshot();
@@ -196,10 +236,10 @@ class ObjectMachineTest {
     @Test
     void clockIgnoresAnOutdatedAdvanceAndStartsOnlyTheTimesThatItsSenderSaw() {
         apply(ONE, ObjectCommands.putExpiring("m", "seen", Long.MAX_VALUE, 0, new byte[1], 100));
-        long first = stamp;
+        long first = revision;
         apply(ONE, ObjectCommands.putExpiring("m", "later", Long.MAX_VALUE, 0, new byte[1], 100));
         apply(ONE, ObjectCommands.advanceClock(first, 1000, first));
-        long advanced = stamp;
+        long advanced = revision;
         apply(TWO, ObjectCommands.advanceClock(first, 9000, advanced));
         ObjectMachine copy = new ObjectMachine(new Unobserved());
         transfer(machine, copy);
@@ -216,7 +256,7 @@ class ObjectMachineTest {
     }
 
     private boolean isAccepted(ByteBuffer command) {
-        return ObjectCommands.isAccepted(machine.apply(ONE, ++stamp, command));
+        return ObjectCommands.isAccepted(machine.apply(ONE, ++revision, command));
     }
 
     private static byte[] batch(String key) {
@@ -249,7 +289,7 @@ class ObjectMachineTest {
         assertSame(first.table("m").get("live"), copy.state().table("m").get("live"));
 
         apply(ONE, RestoreCommands.swap(1));
-        copy.apply(ONE, stamp, RestoreCommands.swap(1));
+        copy.apply(ONE, revision, RestoreCommands.swap(1));
         assertSame(
                 Objects.requireNonNull(first.staging()).entries().table("m").get("a"),
                 copy.state().table("m").get("a"));
@@ -266,18 +306,18 @@ class ObjectMachineTest {
         assertFalse(isAccepted(RestoreCommands.stage(1, batch("b"))));
         assertFalse(isAccepted(RestoreCommands.swap(1)));
         assertFalse(isAccepted(RestoreCommands.abort(1)));
-        machine.membersChanged(List.of(ONE), ++stamp);
+        machine.membersChanged(List.of(ONE), ++revision);
         assertEquals(
                 new SharedState.Staging(2, ONE, SharedState.EMPTY),
                 machine.state().staging());
-        machine.membersChanged(List.of(TWO), ++stamp);
+        machine.membersChanged(List.of(TWO), ++revision);
         assertEquals(SharedState.EMPTY, machine.state());
     }
 
     @Test
     void forcedReleaseSparesALaterHolder() {
         apply(ONE, ObjectCommands.lock(LockAction.ENQUEUE, "l", 1));
-        ByteBuffer release = ObjectCommands.forceRelease(List.of("l"), stamp);
+        ByteBuffer release = ObjectCommands.forceRelease(List.of("l"), revision);
         apply(TWO, ObjectCommands.lock(LockAction.ENQUEUE, "l", 1));
         assertTrue(isAccepted(release));
         assertFalse(isAccepted(release));

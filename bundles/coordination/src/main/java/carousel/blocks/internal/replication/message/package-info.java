@@ -1,5 +1,0 @@
-/** The messages between replicas and their released encodings. */
-@NullMarked
-package carousel.blocks.internal.replication.message;
-
-import org.jspecify.annotations.NullMarked;
