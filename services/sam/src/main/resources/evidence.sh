@@ -1,5 +1,5 @@
 #!/bin/sh
-# Functions that decide whether a part is released, by the table in docs/protocol/singletons.md. An observation that
+# Functions that decide whether a part is released, by the table in services/sam/spec/singletons.md. An observation that
 # fails leaves the part held. parts.sh calls them with "record", "kind" and "unit" set.
 # systemd forgets the results of commands at a reload, so marks keep what has been observed; see services/sam/README.md.
 # shellcheck disable=SC2154,SC2034 # the callers set and read variables

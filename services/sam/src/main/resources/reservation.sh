@@ -1,5 +1,5 @@
 #!/bin/sh
-# Reserves the disks of a singleton, by the rules in docs/protocol/reservations.md. systemd runs this script as a
+# Reserves the disks of a singleton, by the rules in services/sam/spec/reservations.md. systemd runs this script as a
 # service, because the node's sandbox may forbid these SCSI commands. services/sam/README.md lists its files.
 #   reservation.sh hold RECORD TOKEN DISK...   reserves the disks and watches them. SIGTERM gives them up
 #   reservation.sh check RECORD TOKEN DISK...  succeeds if the disks reject this host's writes while the instance with

@@ -11,15 +11,15 @@ import carousel.api.cmap.StatisticsSource;
 import carousel.api.config.ClusterConfiguration;
 import carousel.api.cpg.Cpg;
 import carousel.api.internal.ApplicationStops;
-import carousel.api.internal.ClusterAssessment;
 import carousel.api.internal.ClusterStop;
+import carousel.api.internal.NodeSnapshot;
 import carousel.api.internal.ServiceReport;
 import carousel.api.internal.SupervisorDryRun;
+import carousel.api.internal.maintenance.Maintenance;
+import carousel.api.internal.maintenance.MaintenanceRequest;
+import carousel.api.internal.os.HostWatchdog;
 import carousel.api.loop.EventLoop;
-import carousel.api.maintenance.Maintenance;
-import carousel.api.maintenance.MaintenanceRequest;
 import carousel.api.node.Node;
-import carousel.api.os.HostWatchdog;
 import carousel.api.os.SuspendClock;
 import carousel.api.quorum.Quorum;
 import carousel.api.quorum.QuorumState;
@@ -30,10 +30,17 @@ import carousel.api.sam.ApplicationStatus;
 import carousel.api.sam.Sam;
 import carousel.api.totem.Lease;
 import carousel.common.log.Futures;
+import carousel.service.sam.internal.application.HandoverStore;
+import carousel.service.sam.internal.application.Supervisor;
 import carousel.service.sam.internal.io.SupervisorLoop;
-import carousel.service.sam.internal.lease.NodeLease;
+import carousel.service.sam.internal.report.SamStatistics;
 import carousel.service.sam.internal.report.SupervisorReport;
-import carousel.service.sam.internal.singleton.RestoredState;
+import carousel.service.sam.internal.singleton.MaintenanceService;
+import carousel.service.sam.internal.singleton.SingletonAddresses;
+import carousel.service.sam.internal.singleton.SupervisorServices;
+import carousel.service.sam.internal.singleton.lease.NodeLease;
+import carousel.service.sam.internal.singleton.placement.RestoredState;
+import carousel.service.sam.internal.stop.ClusterShutdown;
 import carousel.service.sam.internal.stop.StopWatches;
 import carousel.text.value.Booleans;
 import java.io.IOException;
@@ -132,7 +139,7 @@ public final class SamComponent implements Sam {
             policy = ReferencePolicy.DYNAMIC,
             policyOption = ReferencePolicyOption.GREEDY,
             cardinality = ReferenceCardinality.OPTIONAL)
-    private volatile ClusterAssessment.@Nullable Source health;
+    private volatile NodeSnapshot.@Nullable Source health;
 
     /** They run before each start. The load balancer's hook lets the application bind to a floating address. */
     @Reference(target = "(carousel.sam.before-start=true)", policy = ReferencePolicy.DYNAMIC)
@@ -167,7 +174,8 @@ public final class SamComponent implements Sam {
         directory = Path.of(state, "sam");
         boolean isLazy = !Booleans.isOff(bundle.getProperty(LAZY));
         loop = new SupervisorLoop();
-        maintenance = new MaintenanceService(directory, loop, () -> cpg, this::supervision, this::checkHosts);
+        maintenance = new MaintenanceService(
+                directory, loop, () -> cpg, () -> supervision().singletons(), this::checkHosts);
         loop.execute(maintenance::start);
         loop.execute(() -> {
             if (!isLazy || HandoverStore.hasApplications(framework.getBundleContext()) || hasRunApplications()) {
@@ -220,8 +228,8 @@ public final class SamComponent implements Sam {
 
     /** Has all members check their hosts, as they do for each query of the cluster's health. */
     private CompletableFuture<?> checkHosts() {
-        ClusterAssessment.Source source = health;
-        return source == null ? CompletableFuture.completedFuture(null) : source.assess();
+        NodeSnapshot.Source source = health;
+        return source == null ? CompletableFuture.completedFuture(null) : source.take();
     }
 
     private Supervisor supervisor() {

@@ -2,9 +2,8 @@ package carousel.service.sam.internal;
 
 import carousel.api.CorosyncException;
 import carousel.api.CorosyncStatus;
-import carousel.api.diagnosis.ClusterHealth;
-import carousel.api.diagnosis.HealthReport;
-import carousel.api.diagnosis.Problem;
+import carousel.api.internal.NodeSnapshot;
+import carousel.api.internal.diagnosis.Problem;
 import carousel.api.node.Node;
 import carousel.service.sam.internal.stop.StopWatches;
 import java.util.List;
@@ -52,7 +51,9 @@ record StopSources(BundleContext context, Supplier<@Nullable Supervision> superv
 
     @Override
     public CompletableFuture<List<Problem>> clusterProblems() {
-        return call(ClusterHealth.class, health -> health.report().thenApply(HealthReport::serviceProblems));
+        return call(
+                NodeSnapshot.Source.class,
+                source -> source.take().thenApply(node -> node.services().problems()));
     }
 
     @Override

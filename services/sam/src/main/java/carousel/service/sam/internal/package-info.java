@@ -1,4 +1,4 @@
-/** The supervisor of applications (sam_overview(3)). The rules are in docs/protocol/supervision.md. */
+/** Connects the supervisor (sam_overview(3)) to the node's services, and its features to each other. */
 @NullMarked
 package carousel.service.sam.internal;
 

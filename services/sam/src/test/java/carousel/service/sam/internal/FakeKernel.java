@@ -2,6 +2,7 @@ package carousel.service.sam.internal;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import carousel.service.sam.internal.singleton.HostId;
 import java.io.ByteArrayOutputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;

@@ -5,9 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import carousel.api.diagnosis.Problem;
-import carousel.api.maglev.BalancerStatus;
-import carousel.api.maintenance.MaintenanceRequest.Action;
+import carousel.api.internal.diagnosis.Problem;
+import carousel.api.internal.maglev.BalancerStatus;
+import carousel.api.internal.maintenance.MaintenanceRequest.Action;
 import carousel.api.sam.ApplicationStatus.State;
 import carousel.api.sam.SingletonStatus.Phase;
 import java.io.IOException;
@@ -236,7 +236,8 @@ class MaintenanceProcessesTest {
                 List.of(),
                 List.of(),
                 List.of(),
-                List.of(new BalancerStatus.Floating("www", List.of("192.0.2.8", "192.0.2.9"), 1, "owner", blocked)));
+                List.of(new BalancerStatus.Floating(
+                        "www", List.of("192.0.2.8", "192.0.2.9"), 1, BalancerStatus.Role.OWNER, blocked)));
     }
 
     @Test

@@ -7,6 +7,8 @@ import carousel.api.sam.Application;
 import carousel.api.sam.ApplicationStatus.State;
 import carousel.api.sam.Recovery;
 import carousel.api.totem.RingId;
+import carousel.service.sam.internal.application.FakeMachine;
+import carousel.service.sam.internal.application.Supervisor;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

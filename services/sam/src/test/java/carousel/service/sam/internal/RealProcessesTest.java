@@ -13,6 +13,8 @@ import carousel.api.sam.Health;
 import carousel.api.sam.Recovery;
 import carousel.api.sam.RestartRules;
 import carousel.api.totem.Lease;
+import carousel.service.sam.internal.application.Handover;
+import carousel.service.sam.internal.application.Supervisor;
 import carousel.service.sam.internal.application.SupervisorContext;
 import carousel.service.sam.internal.config.ApplicationKeys;
 import carousel.service.sam.internal.host.HostRequirements;

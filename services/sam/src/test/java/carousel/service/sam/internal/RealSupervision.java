@@ -3,11 +3,12 @@ package carousel.service.sam.internal;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import carousel.api.cpg.Cpg;
-import carousel.api.cpg.InternalGroup;
-import carousel.api.diagnosis.Problem;
-import carousel.api.maglev.BalancerStatus;
-import carousel.api.maintenance.MaintenanceRequest;
-import carousel.api.maintenance.MaintenanceState;
+import carousel.api.internal.NodeNames;
+import carousel.api.internal.cpg.InternalGroup;
+import carousel.api.internal.diagnosis.Problem;
+import carousel.api.internal.maglev.BalancerStatus;
+import carousel.api.internal.maintenance.MaintenanceRequest;
+import carousel.api.internal.maintenance.MaintenanceState;
 import carousel.api.quorum.QuorumState;
 import carousel.api.sam.Application;
 import carousel.api.sam.ApplicationStatus;
@@ -16,12 +17,16 @@ import carousel.api.totem.FailoverTimes.Guarantee;
 import carousel.api.totem.Lease;
 import carousel.api.totem.RingId;
 import carousel.itest.doubles.SimulatedGroup;
+import carousel.service.sam.internal.application.Handover;
+import carousel.service.sam.internal.application.HandoverFormat;
+import carousel.service.sam.internal.application.Supervisor;
 import carousel.service.sam.internal.config.ApplicationKeys;
 import carousel.service.sam.internal.config.SamConfiguration;
 import carousel.service.sam.internal.host.LocalHost;
 import carousel.service.sam.internal.io.SupervisorLoop;
-import carousel.service.sam.internal.lease.NodeLease;
-import carousel.service.sam.internal.singleton.PlacementSettings;
+import carousel.service.sam.internal.singleton.SupervisorServices;
+import carousel.service.sam.internal.singleton.lease.NodeLease;
+import carousel.service.sam.internal.singleton.placement.PlacementSettings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -75,7 +80,7 @@ final class RealSupervision {
         Supervision opened = new Supervision(directory.resolve("sam"), directory.resolve("run"), on, services);
         on.execute(() -> {
             opened.resume(handovers);
-            opened.singletons().configure(new PlacementSettings(1, Set.of(1)), false);
+            opened.singletons().configure(new PlacementSettings(1, Set.of(1), NodeNames.NONE), false);
         });
         return opened;
     }

@@ -4,9 +4,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import carousel.service.sam.internal.singleton.MaintenanceFile;
-import carousel.service.sam.internal.singleton.MaintenanceModes;
-import carousel.service.sam.internal.storage.TokenFile;
+import carousel.service.sam.internal.singleton.SingletonRecords;
+import carousel.service.sam.internal.singleton.placement.MaintenanceFile;
+import carousel.service.sam.internal.singleton.placement.MaintenanceModes;
+import carousel.service.sam.internal.singleton.token.TokenFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

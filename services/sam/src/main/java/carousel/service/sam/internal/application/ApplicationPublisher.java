@@ -7,32 +7,25 @@ import carousel.api.sam.ApplicationStatus.State;
 import java.util.Locale;
 
 /**
- * Holds an application's state. If the application has {@code cmap: yes}, also publishes the keys
- * {@code resources.process.PID.*}, in libsam's order and with its values (services reference 6). PID is that of the
- * guard process, which runs next to the application. Use only on the supervisor's event loop.
+ * Publishes the keys {@code resources.process.PID.*} of an application with {@code cmap: yes}, in libsam's order and
+ * with its values (services reference 6). PID is that of the guard process, which runs next to the application. Use only
+ * on the supervisor's event loop.
  */
 final class ApplicationPublisher {
     private static final String PREFIX = "resources.process.";
-    private static final String STOPPED = "stopped";
-    private static final String RUNNING = "running";
 
     private final Application settings;
     private final SupervisorContext context;
-    private State state = State.STOPPED;
 
     /** The pid in the key names; 0 while no keys are published. */
     private long pid;
 
-    private String publishedState = STOPPED;
+    private State published = State.STOPPED;
     private long updatedNanos;
 
     ApplicationPublisher(Application settings, SupervisorContext context) {
         this.settings = settings;
         this.context = context;
-    }
-
-    State state() {
-        return state;
     }
 
     long publishedPid() {
@@ -46,7 +39,7 @@ final class ApplicationPublisher {
         } else if (settings.publishesKeys()) {
             unregister();
             pid = guardId;
-            publishedState = STOPPED;
+            published = State.STOPPED;
             updatedNanos = context.loop().nanoTime();
             writeAll();
         }
@@ -54,7 +47,7 @@ final class ApplicationPublisher {
 
     /** Publishes that the watchdog must expect no more updates, although the state does not change yet. */
     void unmonitored() {
-        if (publishedState.equals(RUNNING)) {
+        if (published == State.RUNNING) {
             publish(State.STARTING);
         }
     }
@@ -68,17 +61,10 @@ final class ApplicationPublisher {
         pid = 0;
     }
 
-    /** Takes over the state and the keys of the previous supervisor. */
-    void resumed(State before, long publishedPid) {
+    /** Takes over the keys of the previous supervisor. */
+    void resumed(long publishedPid) {
         pid = settings.publishesKeys() ? publishedPid : 0;
         recordActivity();
-        setState(before);
-    }
-
-    void setState(State next) {
-        state = next;
-        publish(next);
-        context.stateChanged().run();
     }
 
     /** Refreshes the key {@code last_updated} after a message or a successful health check. */
@@ -91,22 +77,27 @@ final class ApplicationPublisher {
     void writeAll() {
         write("recovery", CmapValue.of(settings.recovery().name().toLowerCase(Locale.ROOT)));
         write("poll_period", CmapValue.unsigned64(settings.intervalMillis()));
-        write("state", CmapValue.of(publishedState));
+        writeState();
         write("last_updated", CmapValue.unsigned64(updatedNanos));
     }
 
     /** Publishes a state. The keys remain after a failure, and are deleted after a clean stop. */
-    private void publish(State next) {
+    void publish(State next) {
         if (next == State.STOPPED) {
             unregister();
         }
-        publishedState = switch (next) {
-            case RUNNING -> RUNNING;
+        published = next;
+        writeState();
+    }
+
+    private void writeState() {
+        String text = switch (published) {
+            case RUNNING -> "running";
             case FAILED -> "failed";
             case WAITING_FOR_QUORUM -> "waiting for quorum";
-            case STOPPED, STARTING, PAUSING, STOPPING, STANDBY -> STOPPED;
+            case STOPPED, STARTING, PAUSING, STOPPING, STANDBY -> "stopped";
         };
-        write("state", CmapValue.of(publishedState));
+        write("state", CmapValue.of(text));
     }
 
     private void write(String name, CmapValue value) {

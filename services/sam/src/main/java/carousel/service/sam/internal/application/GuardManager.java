@@ -2,8 +2,8 @@ package carousel.service.sam.internal.application;
 
 import carousel.api.sam.Application;
 import carousel.service.sam.internal.host.Guard;
-import carousel.service.sam.internal.lease.GuardLease;
-import carousel.service.sam.internal.lease.Permit;
+import carousel.service.sam.internal.singleton.lease.GuardLease;
+import carousel.service.sam.internal.singleton.lease.Permit;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
@@ -45,7 +45,7 @@ final class GuardManager {
     /** Returns a guard that holds the lease of a singleton's next instance, starting one if necessary. */
     Guard getOrStart(Permit permit, String warningSignal) throws IOException {
         if (lease == null) {
-            stop(); // a guard that was handed over may be from a release without leases
+            stop(); // a guard that was handed over has redirected its input, which a new lease cannot open
         }
         Guard present = getOrStart();
         if (lease == null) {

@@ -4,7 +4,7 @@ import carousel.api.loop.EventLoop;
 import carousel.api.loop.LoopTimer;
 import carousel.api.sam.Application;
 import carousel.common.log.Futures;
-import carousel.service.sam.internal.probe.HealthProbes;
+import carousel.service.sam.internal.application.probe.HealthProbes;
 import java.util.HashSet;
 import java.util.Objects;
 import java.util.Set;

@@ -1,7 +1,7 @@
 package carousel.service.sam.internal.application;
 
-import carousel.api.diagnosis.Problem;
-import carousel.api.diagnosis.Problem.Severity;
+import carousel.api.internal.diagnosis.Problem;
+import carousel.api.internal.diagnosis.Problem.Severity;
 import carousel.api.loop.EventLoop;
 import carousel.api.loop.LoopTimer;
 import carousel.api.sam.Application;
@@ -36,13 +36,12 @@ public final class Instance {
 
     private static final long DESCENDANT_POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
-    private static final String NO_QUORUM = "was stopped because quorum was lost";
-
     /** The application that this instance belongs to. */
     interface Owner {
         ApplicationPublisher statusPublisher();
 
-        void instanceReady();
+        /** Called with STARTING, WAITING_FOR_QUORUM or RUNNING, but not while the instance is stopping. */
+        void instanceEntered(State state);
 
         /** Returns whether an administrator works on the instance, so that failed health checks must not stop it. */
         boolean isFrozen();
@@ -88,6 +87,7 @@ public final class Instance {
     private boolean isStopping;
     private boolean hasExitedUnrequested;
     private boolean hasUnitStopped;
+    private boolean hasLostQuorum;
     private long killNanos;
 
     private boolean failsWhileFrozen;
@@ -412,7 +412,7 @@ public final class Instance {
     boolean hasStoppedCleanlyWhenWarned() {
         return settings.health() instanceof Health.Heartbeat
                 ? !fault.isEmpty() && wasReady && !isMonitored
-                : fault.equals(NO_QUORUM) && process.exitValue() == 0;
+                : hasLostQuorum && process.exitValue() == 0;
     }
 
     // ---- health checks
@@ -425,7 +425,7 @@ public final class Instance {
         }
         isMonitored = true;
         wasReady = true;
-        owner.instanceReady();
+        owner.instanceEntered(State.RUNNING);
         deadline.cancel();
         resetDeadline(settings.intervalMillis());
     }
@@ -433,7 +433,7 @@ public final class Instance {
     /** Suspends the start timeout while the instance waits for quorum. */
     void awaitQuorum() {
         deadline.cancel();
-        owner.statusPublisher().setState(State.WAITING_FOR_QUORUM);
+        owner.instanceEntered(State.WAITING_FOR_QUORUM);
     }
 
     /** Stops health monitoring. If the instance is already stopping, its kill timer and state are left alone. */
@@ -443,7 +443,7 @@ public final class Instance {
             owner.statusPublisher().unmonitored();
         } else {
             deadline.cancel();
-            owner.statusPublisher().setState(State.STARTING);
+            owner.instanceEntered(State.STARTING);
         }
     }
 
@@ -505,7 +505,8 @@ public final class Instance {
             if (isProbed()) {
                 owner.statusPublisher().unmonitored(); // Health probes stop, so the watchdog must expect no updates.
             }
-            fail(NO_QUORUM, warningMillis());
+            hasLostQuorum = true;
+            fail("was stopped because quorum was lost", warningMillis());
         }
     }
 

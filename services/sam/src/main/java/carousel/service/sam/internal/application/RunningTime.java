@@ -5,13 +5,16 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * A clock that leaves out the pauses of the supervisor, in which it has observed nothing. Read it at least once per
- * second while its time matters. Use only on the supervisor's event loop.
+ * second while its time matters, or announce a longer interval. Use only on the supervisor's event loop.
  */
 public final class RunningTime {
-    /** A longer time between two readings is a pause, and counts only this much. */
-    private static final long MAX_STEP_NANOS = TimeUnit.MILLISECONDS.toNanos(1500);
+    private static final long USUAL_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    /** A reading that is later than expected by more than this follows a pause, of which only this much counts. */
+    private static final long MAX_DELAY_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
     private final EventLoop loop;
+    private long intervalNanos = USUAL_INTERVAL_NANOS;
     private long readNanos;
     private long elapsedNanos;
 
@@ -20,10 +23,15 @@ public final class RunningTime {
         readNanos = loop.nanoTime();
     }
 
+    /** Announces the longest time between two readings, from the latest reading until the next call. */
+    public void setInterval(long nanos) {
+        intervalNanos = Math.max(USUAL_INTERVAL_NANOS, nanos);
+    }
+
     /** Returns the time since the creation of this clock. */
     public long millis() {
         long nowNanos = loop.nanoTime();
-        elapsedNanos += Math.min(MAX_STEP_NANOS, nowNanos - readNanos);
+        elapsedNanos += Math.min(intervalNanos + MAX_DELAY_NANOS, nowNanos - readNanos);
         readNanos = nowNanos;
         return TimeUnit.NANOSECONDS.toMillis(elapsedNanos);
     }

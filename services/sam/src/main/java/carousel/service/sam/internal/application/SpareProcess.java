@@ -2,7 +2,7 @@ package carousel.service.sam.internal.application;
 
 import carousel.api.sam.Application;
 import carousel.service.sam.internal.host.ProcessHost;
-import carousel.service.sam.internal.lease.Permit;
+import carousel.service.sam.internal.singleton.lease.Permit;
 import java.io.IOException;
 import java.io.OutputStream;
 import org.jspecify.annotations.Nullable;

@@ -2,7 +2,7 @@ package carousel.service.sam.internal.application;
 
 import carousel.api.CorosyncException;
 import carousel.api.CorosyncStatus;
-import carousel.api.diagnosis.Problem;
+import carousel.api.internal.diagnosis.Problem;
 import carousel.api.loop.LoopTimer;
 import carousel.api.sam.Application;
 import carousel.api.sam.ApplicationStatus;
@@ -12,12 +12,18 @@ import carousel.api.sam.Recovery;
 import carousel.api.sam.SingletonStatus;
 import carousel.api.sam.SingletonStatus.Phase;
 import carousel.common.log.Futures;
+import carousel.service.sam.internal.application.Life.Cause;
+import carousel.service.sam.internal.application.Life.HandedOver;
+import carousel.service.sam.internal.application.Life.Idle;
+import carousel.service.sam.internal.application.Life.Running;
+import carousel.service.sam.internal.application.Life.Stopping;
+import carousel.service.sam.internal.application.Life.WithInstance;
 import carousel.service.sam.internal.host.Guard;
-import carousel.service.sam.internal.lease.InstanceLease;
-import carousel.service.sam.internal.lease.Permit;
-import carousel.service.sam.internal.singleton.Availability;
-import carousel.service.sam.internal.singleton.LocalState;
-import carousel.service.sam.internal.singleton.Progress;
+import carousel.service.sam.internal.singleton.lease.InstanceLease;
+import carousel.service.sam.internal.singleton.lease.Permit;
+import carousel.service.sam.internal.singleton.placement.Availability;
+import carousel.service.sam.internal.singleton.placement.LocalState;
+import carousel.service.sam.internal.singleton.placement.Progress;
 import carousel.service.sam.internal.stop.StopTimeouts;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -27,6 +33,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -39,6 +46,7 @@ public final class SupervisedApplication implements Instance.Owner {
 
     private final Application settings;
     private final SupervisorContext context;
+    private final Runnable entered;
     private final ApplicationPublisher statusPublisher;
     private final GuardManager guards;
     private final SpareProcess spare;
@@ -47,24 +55,14 @@ public final class SupervisedApplication implements Instance.Owner {
     private final LoopTimer restartTimer;
     private final List<CompletableFuture<Void>> pendingStops = new ArrayList<>();
 
+    /** Only {@link #enter} changes it. */
+    private Life life = new Idle(State.STOPPED);
+
     private ByteBuffer data;
     private int lastNumber;
-    private @Nullable Instance instance;
-
-    /** The state to enter when the stopping instance has exited; null if no stop was requested. */
-    private @Nullable State stateAfter;
-
-    /** Whether a start was requested while the instance was stopping. */
-    private boolean restartRequested;
 
     /** The right to run the current instance of a singleton. Each instance needs a new one. */
     private @Nullable Permit permit;
-
-    /** Whether the current instance was stopped for a fault of its node, or marked as failed. */
-    private boolean isForcedToStop;
-
-    /** Whether the current instance is stopping, with its planned time, because this node cannot serve it. */
-    private boolean isGivingWay;
 
     /** Whether another node's shutdown is about to end the quorum. */
     private boolean isQuorumEnding;
@@ -74,10 +72,10 @@ public final class SupervisedApplication implements Instance.Owner {
 
     private Progress polledProgress = Progress.NONE;
 
-    /** Whether the latest attempt could not create a process, and no stop has been requested since. */
-    private boolean hasStartFailed;
-
-    public SupervisedApplication(Application settings, SupervisorContext context, ApplicationSnapshot snapshot) {
+    /** @param entered called after each change of the state, which may have started or ended processes */
+    public SupervisedApplication(
+            Application settings, SupervisorContext context, ApplicationSnapshot snapshot, Runnable entered) {
+        this.entered = entered;
         this.settings = settings;
         this.context = context;
         this.statusPublisher = new ApplicationPublisher(settings, context);
@@ -88,25 +86,50 @@ public final class SupervisedApplication implements Instance.Owner {
         this.restartTimer = context.loop().newTimer(this::relaunch);
         this.data = snapshot.data();
         this.lastNumber = snapshot.number();
-        context.newStopRecord(settings.name(), this::killed).checkUnits(); // the guard of a node that has died
+        context.newStopRecord(settings.name(), failures::killed).checkUnits(); // the guard of a node that has died
     }
 
     public Application settings() {
         return settings;
     }
 
+    /** Changes the state, and publishes it. */
+    private void enter(Life next) {
+        // A kill and a handover keep the shown state. Writing it again would make the watchdog expect updates.
+        boolean keepsKeys = (next instanceof Stopping || next instanceof HandedOver) && next.state() == life.state();
+        life = next;
+        restartTimer.cancel();
+        if (!keepsKeys) {
+            statusPublisher.publish(next.state());
+        }
+        entered.run();
+        context.stateChanged().run();
+    }
+
+    private Optional<Instance> instance() {
+        return life instanceof WithInstance present ? Optional.of(present.instance()) : Optional.empty();
+    }
+
+    private boolean instanceIs(Predicate<Instance> condition) {
+        return life instanceof WithInstance present && condition.test(present.instance());
+    }
+
+    private boolean isIdleIn(State state) {
+        return life instanceof Idle idle && idle.state() == state;
+    }
+
     /** Returns the status. {@code placement} is used only for a singleton. */
     public ApplicationStatus status(SingletonStatus placement) {
         // After a pause, the guard has stopped the instance before this event loop handles the exit.
         boolean hasLostLease = permit != null && permit.lease().hasEnded();
-        boolean isEnding = hasLostLease
-                || (instance != null && (settings.isSingleton() ? instance.isStopping() : instance.hasMainExited()));
-        State state = isEnding ? State.STOPPING : statusPublisher.state();
+        boolean isEnding =
+                hasLostLease || (settings.isSingleton() ? isStopping() : instanceIs(Instance::hasMainExited));
+        State state = isEnding ? State.STOPPING : life.state();
         return new ApplicationStatus(
                 settings.name(),
                 state == State.STANDBY && !context.isQuorate().getAsBoolean() ? State.WAITING_FOR_QUORUM : state,
                 lastNumber,
-                instance == null ? 0 : instance.process().pid(),
+                instance().map(present -> present.process().pid()).orElse(0L),
                 guards.pid(),
                 failures.restarts(),
                 failures.last(),
@@ -116,7 +139,7 @@ public final class SupervisedApplication implements Instance.Owner {
 
     /** Returns the faults that the state does not show. */
     public List<Problem> problems() {
-        return instance == null ? List.of() : instance.problems();
+        return instance().map(Instance::problems).orElse(List.of());
     }
 
     /** The numbers begin again at 1 after the highest, because 0 stands for no instance. */
@@ -125,7 +148,7 @@ public final class SupervisedApplication implements Instance.Owner {
     }
 
     public boolean hasInstance() {
-        return instance != null;
+        return life instanceof WithInstance;
     }
 
     /** Returns whether the instance has become ready, and is not stopping. */
@@ -134,40 +157,52 @@ public final class SupervisedApplication implements Instance.Owner {
     }
 
     public boolean wasReady() {
-        return instance != null && instance.wasReady();
+        return instanceIs(Instance::wasReady);
     }
 
     public boolean cannotBecomeReady() {
-        return instance != null && instance.cannotBecomeReady();
+        return instanceIs(Instance::cannotBecomeReady);
     }
 
     public boolean isStopping() {
-        return instance != null && instance.isStopping();
+        return instanceIs(Instance::isStopping);
     }
 
     @Override
     public boolean hasFailed() {
-        return instance != null && (isForcedToStop || instance.hasFailed() || (isGivingWay && instance.isStuck()));
+        return instanceIs(Instance::hasFailed)
+                || switch (cause()) {
+                    case PLANNED -> false;
+                    case GIVING_WAY -> isStuck();
+                    case FORCED -> true;
+                };
+    }
+
+    private Cause cause() {
+        return life instanceof Stopping stopping ? stopping.cause() : Cause.PLANNED;
     }
 
     /** Returns whether the stopping instance has survived SIGKILL or an unmount. */
     public boolean isStuck() {
-        return instance != null && instance.isStuck();
+        return instanceIs(Instance::isStuck);
     }
 
     /** Returns a note while a planned stop may still end with a kill. */
     public List<Problem> stopNotes() {
-        return instance == null ? List.of() : instance.stopNotes();
+        return instance().map(Instance::stopNotes).orElse(List.of());
     }
 
     // ---- requests and events
 
-    /** Checks the processes. Call it once per second. */
+    /** Returns whether the application has an instance or a guard. A spare process has a guard too. */
+    public boolean hasProcesses() {
+        return hasInstance() || guards.pid() != 0;
+    }
+
+    /** Checks the processes. Call it once per second while {@link #hasProcesses}. */
     public void poll() {
         guards.poll();
-        if (instance != null) {
-            instance.poll();
-        }
+        instance().ifPresent(Instance::poll);
         Progress now = settings.isSingleton() ? progress("") : Progress.NONE;
         if (!now.equals(polledProgress)) { // an instance can fail or get stuck without a change of the state
             polledProgress = now;
@@ -177,17 +212,16 @@ public final class SupervisedApplication implements Instance.Owner {
 
     /** Tries again without a delay if the latest start has failed, for example because the program was missing. */
     public void retryFailedStart() {
-        if (hasStartFailed) {
+        if (life instanceof Idle idle && idle.hasStartFailed()) {
             start();
         }
     }
 
     /** Starts the application unless it is running. If it is stopping, it restarts after its exit. */
     public void start() {
-        if (stateAfter != null) {
-            restartRequested = true;
-        } else if (instance == null) {
-            restartTimer.cancel();
+        if (life instanceof Stopping stopping) {
+            enter(stopping.withRestart());
+        } else if (life instanceof Idle) {
             failures.startRequested();
             launch();
         }
@@ -207,51 +241,53 @@ public final class SupervisedApplication implements Instance.Owner {
 
     /** Stops the application with this timeout or the configured one, whichever is shorter. */
     public CompletableFuture<Void> stopWithin(long millis) {
-        return terminate(State.STOPPED, millis);
+        return terminate(Cause.PLANNED, State.STOPPED, millis);
     }
 
     /** Kills the application without a restart. The future completes when all its processes have exited. */
     public CompletableFuture<Void> markFailed() {
         LOG.warn("{} is marked as failed.", settings.name());
         failures.setLast("was marked as failed");
-        isForcedToStop = true;
-        return terminate(State.FAILED, 0);
+        return terminate(Cause.FORCED, State.FAILED, 0);
     }
 
-    private CompletableFuture<Void> terminate(State next, long timeoutMillis) {
-        restartTimer.cancel();
-        restartRequested = false;
-        hasStartFailed = false;
+    /** Requests a stop. A repeated request replaces the next state, and withdraws a restart. */
+    private CompletableFuture<Void> terminate(Cause cause, State next, long timeoutMillis) {
         isFrozenStartRequested = false;
-        Instance present = instance;
-        if (present == null) {
-            becomeIdle(next);
+        if (!(life instanceof WithInstance present)) {
+            becomeIdle(new Idle(next));
             return CompletableFuture.completedFuture(null);
         }
-        stateAfter = next;
+        Instance instance = present.instance();
+        boolean isKill = timeoutMillis == 0;
         spare.kill();
-        if (timeoutMillis == 0) {
-            present.kill();
+        enter(new Stopping(isKill ? life.state() : State.STOPPING, instance, cause.worse(cause()), next, false));
+        if (isKill) {
+            instance.kill();
         } else {
-            statusPublisher.setState(State.STOPPING);
-            present.stop(Math.min(timeoutMillis, StopTimeouts.plannedMillis(settings)));
+            instance.stop(Math.min(timeoutMillis, StopTimeouts.plannedMillis(settings)));
         }
         CompletableFuture<Void> end = new CompletableFuture<>();
         pendingStops.add(end);
         return end;
     }
 
+    /** Requests a stop for which no caller waits. */
+    private void beginStop(Cause cause, State next, long timeoutMillis) {
+        Futures.logFailureAtDebug(terminate(cause, next, timeoutMillis), LOG, "Stopping " + settings.name());
+    }
+
     public void quorumChanged(boolean isQuorate) {
-        if (instance != null) {
-            instance.quorumChanged(isQuorate);
-        } else if (isQuorate && statusPublisher.state() == State.WAITING_FOR_QUORUM) {
+        if (life instanceof WithInstance present) {
+            present.instance().quorumChanged(isQuorate);
+        } else if (isQuorate && isIdleIn(State.WAITING_FOR_QUORUM)) {
             launch();
         }
     }
 
     /** Returns whether a loss of quorum would stop a running instance. Singletons have their own rules. */
     public boolean dependsOnQuorum() {
-        return instance != null && instance.dependsOnQuorum();
+        return instanceIs(Instance::dependsOnQuorum);
     }
 
     /** Stops an application that needs quorum while it still has the time of a planned stop, or lets it start again. */
@@ -264,7 +300,7 @@ public final class SupervisedApplication implements Instance.Owner {
             LOG.info("Stopping application {}, because the shutdown of another node ends the quorum.", settings.name());
             Futures.logFailureAtDebug(
                     settings.recovery() == Recovery.QUIT ? stop() : restart(), LOG, "Stopping " + settings.name());
-        } else if (!isEnding && instance == null && statusPublisher.state() == State.WAITING_FOR_QUORUM) {
+        } else if (!isEnding && isIdleIn(State.WAITING_FOR_QUORUM)) {
             launch();
         }
     }
@@ -275,7 +311,7 @@ public final class SupervisedApplication implements Instance.Owner {
 
     /** Returns the current instance if it has this number, otherwise null. */
     public @Nullable Instance instance(int number) {
-        return instance != null && instance.number() == number ? instance : null;
+        return instance().filter(present -> present.number() == number).orElse(null);
     }
 
     // ---- singletons
@@ -296,7 +332,7 @@ public final class SupervisedApplication implements Instance.Owner {
     }
 
     public boolean isStandby() {
-        return statusPublisher.state() == State.STANDBY;
+        return isIdleIn(State.STANDBY);
     }
 
     /** Returns whether the latest failure has ended the restarts on this node, or was one of too many in a row. */
@@ -311,43 +347,46 @@ public final class SupervisedApplication implements Instance.Owner {
 
     /** Requests one instance although the singleton is frozen, unless one is running, or withdraws that request. */
     public void requestFrozenStart(boolean isRequested) {
-        isFrozenStartRequested = isRequested && (instance == null || instance.isStopping());
+        isFrozenStartRequested = isRequested && (!hasInstance() || isStopping());
         context.stateChanged().run();
     }
 
     /** Returns the state of a singleton's instance. {@code pending} describes what it lacks apart from its health. */
     public Progress progress(String pending) {
         String blocker = problems().stream()
-                .filter(problem -> instance != null && problem.severity() == Problem.Severity.CRITICAL)
+                .filter(problem -> problem.severity() == Problem.Severity.CRITICAL)
                 .map(problem -> problem.message() + " " + problem.advice())
                 .findFirst()
                 .orElse("");
-        long stopMillis = instance != null && instance.stopRecord().hasPlannedTime()
-                ? StopTimeouts.plannedMillis(settings)
-                : StopTimeouts.afterFaultMillis(settings);
+        long stopMillis =
+                hasPlannedTime() ? StopTimeouts.plannedMillis(settings) : StopTimeouts.afterFaultMillis(settings);
         long restartMillis = stopMillis + settings.startTimeoutMillis() + probation.requiredMillis();
         String failure = cannotUnmount() ? moveFailure() : failures.last();
         return new Progress(phase(), restartMillis, failure, blocker, pending, isFrozenStartRequested);
     }
 
+    private boolean hasPlannedTime() {
+        return instanceIs(present -> present.stopRecord().hasPlannedTime());
+    }
+
     private Phase phase() {
-        if (instance == null) {
+        if (!hasInstance()) {
             return Phase.DOWN;
         }
-        if (instance.isStopping()) {
+        if (isStopping()) {
             return Phase.STOPPING;
         }
-        if (statusPublisher.state() != State.RUNNING || probation.isRunning()) {
+        if (life.state() != State.RUNNING || probation.isRunning()) {
             return Phase.STARTING;
         }
-        return instance.failsWhileFrozen() ? Phase.UNHEALTHY : Phase.RUNNING;
+        return instanceIs(Instance::failsWhileFrozen) ? Phase.UNHEALTHY : Phase.RUNNING;
     }
 
     public LocalState localState() {
-        if (instance != null) {
+        if (hasInstance()) {
             return new LocalState(permit == null ? Availability.UNCOORDINATED : Availability.BUSY, false);
         }
-        Availability availability = switch (statusPublisher.state()) {
+        Availability availability = switch (life.state()) {
             case STANDBY -> Availability.READY;
             case STOPPED, FAILED -> Availability.UNAVAILABLE;
             default -> {
@@ -373,19 +412,19 @@ public final class SupervisedApplication implements Instance.Owner {
     /** Stops the instance of a singleton within the timeout. This is not a failure, so the node stays a candidate. */
     public void revoked(long timeoutMillis) {
         if (permit != null) {
-            isForcedToStop |= timeoutMillis <= InstanceLease.STOP_MILLIS;
-            boolean staysCandidate = stateAfter == null || restartRequested;
-            stopSingleton(staysCandidate ? null : stateAfter, timeoutMillis);
+            Cause cause = timeoutMillis <= InstanceLease.STOP_MILLIS ? Cause.FORCED : Cause.PLANNED;
+            State next = life instanceof Stopping stopping && !stopping.restarts() ? stopping.next() : State.STANDBY;
+            beginStop(cause, next, timeoutMillis);
         }
     }
 
     /** Returns whether a stop for a move has ended the services, but cannot release a mount. */
     public boolean cannotUnmount() {
         return permit != null
-                && stateAfter == State.STANDBY
+                && life instanceof Stopping stopping
+                && stopping.next() == State.STANDBY
                 && !hasFailed()
-                && instance != null
-                && instance.blockedUnmount().isPresent();
+                && stopping.instance().blockedUnmount().isPresent();
     }
 
     /**
@@ -393,9 +432,8 @@ public final class SupervisedApplication implements Instance.Owner {
      * claim, the lease and the watchdog keep covering the mount, even if this start fails.
      */
     public void stay(long token) {
-        Instance blocked = instance;
         Permit held = permit;
-        if (blocked == null || held == null || held.token() != token || held.isExpired() || !cannotUnmount()) {
+        if (held == null || held.token() != token || held.isExpired() || !cannotUnmount()) {
             return;
         }
         failures.setLast(moveFailure());
@@ -403,9 +441,7 @@ public final class SupervisedApplication implements Instance.Owner {
             Guard guard = guards.getOrStart(held, settings.warningSignal());
             Process process = spare.startInstance(nextNumber(), guard.pid(), held);
             LOG.warn("Singleton {} {}. It starts again on this node.", settings.name(), failures.last());
-            blocked.detach();
-            stateAfter = null;
-            restartRequested = false;
+            instance().ifPresent(Instance::detach);
             pendingStops.forEach(end -> end.cancel(false));
             pendingStops.clear();
             supervise(process, guard);
@@ -415,7 +451,7 @@ public final class SupervisedApplication implements Instance.Owner {
     }
 
     private String moveFailure() {
-        return UnitProblems.moveFailure(Optional.ofNullable(instance).flatMap(Instance::blockedUnmount));
+        return UnitProblems.moveFailure(instance().flatMap(Instance::blockedUnmount));
     }
 
     /**
@@ -426,37 +462,30 @@ public final class SupervisedApplication implements Instance.Owner {
      */
     public void giveWay(String reason, boolean canSave) {
         failures.setLast("gave way, because its node " + reason);
-        isGivingWay = true;
-        isForcedToStop = !canSave;
-        stopSingleton(null, canSave ? Long.MAX_VALUE : StopTimeouts.afterFaultMillis(settings));
+        if (canSave) {
+            beginStop(Cause.GIVING_WAY, State.STANDBY, Long.MAX_VALUE);
+        } else {
+            beginStop(Cause.FORCED, State.STANDBY, StopTimeouts.afterFaultMillis(settings));
+        }
     }
 
     /** Stops the application cleanly and without a restart, because its instance has shown a dangerous set-up. */
     public void reject(String reason) {
         LOG.error("Stopping application {}, because {}.", settings.name(), reason);
         failures.setLast("was stopped, because " + reason);
-        Futures.logFailureAtDebug(terminate(State.FAILED, Long.MAX_VALUE), LOG, "Stopping " + settings.name());
+        beginStop(Cause.PLANNED, State.FAILED, Long.MAX_VALUE);
     }
 
     /** Kills a stopping instance that still has the time of a planned stop. */
     public void cutStopShort() {
-        if (instance != null && instance.stopRecord().hasPlannedTime()) {
-            instance.kill();
+        if (hasPlannedTime()) {
+            instance().ifPresent(Instance::kill);
         }
     }
 
     /** Stops the instance as after failed health checks. */
     public void fail(String reason) {
-        if (instance != null) {
-            instance.failUnlessFrozen(reason);
-        }
-    }
-
-    private void stopSingleton(@Nullable State requested, long timeoutMillis) {
-        Futures.logFailureAtDebug(
-                terminate(requested == null ? State.STANDBY : requested, timeoutMillis),
-                LOG,
-                "Stopping " + settings.name());
+        instance().ifPresent(present -> present.failUnlessFrozen(reason));
     }
 
     private void closePermit() {
@@ -470,28 +499,25 @@ public final class SupervisedApplication implements Instance.Owner {
 
     /** Releases the instance and its guard without stopping them. This object must not be used afterwards. */
     public ApplicationSnapshot handOver() {
-        restartTimer.cancel();
-        restartRequested = false;
+        Optional<Instance> instance = instance();
+        State stateAfter = life instanceof Stopping stopping ? stopping.next() : null;
         spare.kill();
-        Instance present = instance;
-        instance = null;
-        if (present != null) {
-            present.detach();
-        }
+        enter(new HandedOver(life.state()));
+        instance.ifPresent(Instance::detach);
         CorosyncException reason =
                 new CorosyncException(CorosyncStatus.LIBRARY, "The supervisor of " + settings.name() + " has stopped.");
         pendingStops.forEach(end -> end.completeExceptionally(reason));
         pendingStops.clear();
         statusPublisher.unmonitored();
         return new ApplicationSnapshot(
-                statusPublisher.state(),
+                life.state(),
                 stateAfter,
                 statusPublisher.publishedPid(),
                 lastNumber,
                 data,
-                present == null ? null : present.process(),
+                instance.map(Instance::process).orElse(null),
                 guards.handOver(),
-                present != null && present.isMonitored(),
+                instance.filter(Instance::isMonitored).isPresent(),
                 failures.consecutiveFailures(),
                 failures.restarts(),
                 failures.last());
@@ -499,30 +525,34 @@ public final class SupervisedApplication implements Instance.Owner {
 
     /** Takes over the processes and the state of the previous supervisor. */
     public void resume(ApplicationSnapshot snapshot) {
-        statusPublisher.resumed(snapshot.state(), snapshot.publishedPid());
+        statusPublisher.resumed(snapshot.publishedPid());
         Process process = snapshot.process();
         Process guard = snapshot.guard();
         State after = snapshot.stateAfter();
         Guard resumedGuard = guard == null ? null : guards.resume(guard);
         if (process != null && resumedGuard != null) {
             Instance running = new Instance(settings, context, process, lastNumber, resumedGuard, this);
-            instance = running;
+            enter(new Running(snapshot.state(), running));
             running.resume(snapshot.isMonitored());
             reopenEndpoint();
             if (settings.isSingleton()) {
-                stopSingleton(after, 0); // its permit ended with the previous supervisor
+                // Its permit ended with the previous supervisor.
+                beginStop(Cause.PLANNED, after == null ? State.STANDBY : after, 0);
             } else if (after != null) {
-                Futures.logFailureAtDebug(terminate(after, Long.MAX_VALUE), LOG, "Stopping " + settings.name());
+                beginStop(Cause.PLANNED, after, Long.MAX_VALUE);
             }
         } else if (process != null) { // the application's guard process died while the supervisor was being replaced
             context.host().killLeftovers(settings.name(), 0);
             if (after == null) {
                 relaunch();
             } else {
-                becomeIdle(after);
+                becomeIdle(new Idle(after));
             }
-        } else if (snapshot.state() == State.PAUSING) {
-            restartTimer.start(TimeUnit.MILLISECONDS.toNanos(failures.delayMillis()));
+        } else {
+            enter(new Idle(snapshot.state()));
+            if (snapshot.state() == State.PAUSING) {
+                restartTimer.start(TimeUnit.MILLISECONDS.toNanos(failures.delayMillis()));
+            }
         }
     }
 
@@ -542,16 +572,15 @@ public final class SupervisedApplication implements Instance.Owner {
     }
 
     private void launch() {
-        hasStartFailed = false;
         if (settings.isSingleton() && permit == null) {
-            statusPublisher.setState(State.STANDBY);
+            enter(new Idle(State.STANDBY));
             return;
         }
         try {
             Guard guard = permit == null ? guards.getOrStart() : guards.getOrStart(permit, settings.warningSignal());
             statusPublisher.registered(guard.pid());
             if (settings.needsQuorum() && permit == null && mustWaitForQuorum()) {
-                statusPublisher.setState(State.WAITING_FOR_QUORUM);
+                enter(new Idle(State.WAITING_FOR_QUORUM));
                 return;
             }
             context.endpoints().open(settings);
@@ -561,13 +590,12 @@ public final class SupervisedApplication implements Instance.Owner {
             boolean isRevoked = permit != null && permit.isExpired();
             closePermit();
             if (isRevoked) {
-                becomeIdle(State.STANDBY);
+                becomeIdle(new Idle(State.STANDBY));
                 return;
             }
             String reason = "cannot be started: " + e.getMessage();
             LOG.warn("{} {}.", settings.name(), reason);
-            hasStartFailed = true;
-            recover(failures.startFailed(reason));
+            recover(failures.startFailed(reason), true);
         }
     }
 
@@ -582,20 +610,17 @@ public final class SupervisedApplication implements Instance.Owner {
         if (permit != null) {
             permit.onExpiry(() -> guard.killAll(process));
         }
-        isForcedToStop = false;
-        isGivingWay = false;
         failures.instanceStarted();
         lastNumber = nextNumber();
-        statusPublisher.setState(State.STARTING);
         Instance next = new Instance(settings, context, process, lastNumber, guard, this);
-        instance = next;
+        enter(new Running(State.STARTING, next));
         next.started();
     }
 
     private void guardLost() {
         spare.kill(); // kill the pre-started spare process, because the next guard process would not watch it
-        Instance present = instance;
-        if (present != null) {
+        if (life instanceof WithInstance guarded) {
+            Instance present = guarded.instance();
             LOG.warn(
                     "The guard process of application {} exited unexpectedly. Killing the application.",
                     settings.name());
@@ -608,56 +633,67 @@ public final class SupervisedApplication implements Instance.Owner {
 
     @Override
     public void exited(Instance ended) {
-        if (!ended.equals(instance)) {
+        if (!instanceIs(ended::equals)) {
             return;
         }
-        instance = null;
         ended.detach();
         probation.cancel();
-        if (stateAfter == null && permit != null && guards.hasLostLease(permit)) {
-            LOG.warn("Singleton {} was stopped, because this node's lease ended.", settings.name());
-            ended.stopRecord().commandExited(settings, ended.process().exitValue());
-            stateAfter = State.STANDBY;
-        }
-        if (stateAfter == null && isFrozen()) {
-            LOG.warn("Singleton {} {}. It is frozen, so it is not restarted.", settings.name(), ended.failure());
-            stateAfter = State.STANDBY;
-        }
+        boolean restarts = life instanceof Stopping stopping && stopping.restarts();
+        Optional<State> next = stateAfterStop(ended);
         closePermit();
-        State next = stateAfter;
-        stateAfter = null;
-        if (next != null) {
+        if (next.isPresent()) {
             failures.instanceStopped();
-            becomeIdle(next);
+            becomeIdle(new Idle(next.get()));
         } else if (ended.hasExitedCleanly()) {
             LOG.info("Application {} has exited cleanly.", settings.name());
-            becomeIdle(State.STOPPED);
+            becomeIdle(new Idle(State.STOPPED));
         } else {
-            LOG.warn("{} (instance {}) {}.", settings.name(), lastNumber, ended.failure());
-            context.host()
-                    .lastLines(settings.name())
-                    .forEach(line -> LOG.warn("Output of {}: {}", settings.name(), Secrets.mask(line, settings)));
-            if (settings.recovery() == Recovery.QUIT && ended.hasStoppedCleanlyWhenWarned()) {
-                statusPublisher.unregister();
-            }
-            String failure = ended.stopRecord().addKillTo(ended.failure());
-            recover(failures.instanceFailed(failure, ended.healthyMillis(), ended.hasFinalStatus()));
+            failed(ended);
         }
+        Life reached = life;
         List<CompletableFuture<Void>> awaiting = List.copyOf(pendingStops);
         pendingStops.clear();
         awaiting.forEach(end -> end.complete(null));
-        if (restartRequested) {
-            restartRequested = false;
+        if (restarts && life.equals(reached)) { // a callback may have replaced the application
             start();
         }
     }
 
-    private void recover(OptionalLong restartDelayMillis) {
+    /** Returns the next state if the exit is not the application's own doing, or must be left alone. */
+    private Optional<State> stateAfterStop(Instance ended) {
+        if (life instanceof Stopping stopping) {
+            return Optional.of(stopping.next());
+        }
+        if (permit != null && guards.hasLostLease(permit)) {
+            LOG.warn("Singleton {} was stopped, because this node's lease ended.", settings.name());
+            ended.stopRecord().commandExited(settings, ended.process().exitValue());
+            return Optional.of(State.STANDBY);
+        }
+        if (isFrozen()) {
+            LOG.warn("Singleton {} {}. It is frozen, so it is not restarted.", settings.name(), ended.failure());
+            return Optional.of(State.STANDBY);
+        }
+        return Optional.empty();
+    }
+
+    private void failed(Instance ended) {
+        LOG.warn("{} (instance {}) {}.", settings.name(), lastNumber, ended.failure());
+        context.host()
+                .lastLines(settings.name())
+                .forEach(line -> LOG.warn("Output of {}: {}", settings.name(), Secrets.mask(line, settings)));
+        if (settings.recovery() == Recovery.QUIT && ended.hasStoppedCleanlyWhenWarned()) {
+            statusPublisher.unregister();
+        }
+        String failure = ended.stopRecord().addKillTo(ended.failure());
+        recover(failures.instanceFailed(failure, ended.healthyMillis(), ended.hasFinalStatus()), false);
+    }
+
+    private void recover(OptionalLong restartDelayMillis, boolean hasStartFailed) {
         if (restartDelayMillis.isEmpty()) {
-            becomeIdle(State.FAILED);
+            becomeIdle(new Idle(State.FAILED, hasStartFailed));
             return;
         }
-        statusPublisher.setState(State.PAUSING);
+        enter(new Idle(State.PAUSING, hasStartFailed));
         long delayMillis = restartDelayMillis.getAsLong();
         if (delayMillis == 0) {
             relaunch();
@@ -667,8 +703,8 @@ public final class SupervisedApplication implements Instance.Owner {
     }
 
     /** Enters a state in which no process of the application runs until a start is requested. */
-    private void becomeIdle(State next) {
-        statusPublisher.setState(next);
+    private void becomeIdle(Idle next) {
+        enter(next);
         spare.kill();
         guards.stop();
         context.endpoints().remove(settings.name());
@@ -687,20 +723,32 @@ public final class SupervisedApplication implements Instance.Owner {
     }
 
     @Override
-    public void instanceReady() {
-        statusPublisher.setState(State.RUNNING);
+    public void instanceEntered(State state) {
+        if (!(life instanceof Running running)) {
+            return;
+        }
+        enter(new Running(state, running.instance()));
+        if (state != State.RUNNING) {
+            return;
+        }
         if (settings.isSingleton()) {
             probation.begin();
         }
-        if (settings.hasSpare() && stateAfter == null) {
+        if (settings.hasSpare()) {
             spare.prepare(nextNumber(), guards.pid());
         }
     }
 
     @Override
     public void killed(String predicate) {
-        if (stateAfter != State.FAILED || !isForcedToStop) { // "was marked as failed" already means a kill
+        boolean isMarkedAsFailed = life instanceof Stopping stopping
+                && stopping.next() == State.FAILED
+                && stopping.cause() == Cause.FORCED;
+        if (!isMarkedAsFailed) { // "was marked as failed" already means a kill
             failures.killed(predicate);
+        }
+        if (life instanceof Idle) {
+            context.stateChanged().run(); // its leftover units were killed, and no poll may follow
         }
     }
 

@@ -1,7 +1,7 @@
 package carousel.service.sam.internal.application;
 
-import carousel.api.diagnosis.Problem;
-import carousel.api.diagnosis.Problem.Severity;
+import carousel.api.internal.diagnosis.Problem;
+import carousel.api.internal.diagnosis.Problem.Severity;
 import carousel.service.sam.internal.disk.MountPoints;
 import carousel.text.Printable;
 import java.util.List;

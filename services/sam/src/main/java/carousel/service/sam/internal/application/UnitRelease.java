@@ -1,6 +1,6 @@
 package carousel.service.sam.internal.application;
 
-import carousel.api.diagnosis.Problem;
+import carousel.api.internal.diagnosis.Problem;
 import carousel.api.loop.EventLoop;
 import carousel.api.loop.LoopTimer;
 import carousel.common.log.Futures;

@@ -1,6 +1,6 @@
 package carousel.service.sam.internal.application;
 
-import carousel.api.diagnosis.Problem;
+import carousel.api.internal.diagnosis.Problem;
 import carousel.api.loop.EventLoop;
 import carousel.api.loop.LoopTimer;
 import carousel.api.sam.Application;
@@ -8,12 +8,14 @@ import carousel.api.sam.DiskStatus;
 import carousel.api.sam.Risk;
 import carousel.common.log.Futures;
 import carousel.service.sam.internal.config.SamConfiguration;
+import carousel.service.sam.internal.disk.DiskProblems;
+import carousel.service.sam.internal.disk.SingletonDisks;
 import carousel.service.sam.internal.host.UnitChain;
 import carousel.service.sam.internal.host.Units;
 import carousel.service.sam.internal.host.Units.Restriction;
-import carousel.service.sam.internal.singleton.Availability;
-import carousel.service.sam.internal.singleton.Resources;
-import carousel.service.sam.internal.singleton.Resources.Fencing;
+import carousel.service.sam.internal.singleton.placement.Availability;
+import carousel.service.sam.internal.singleton.placement.Resources;
+import carousel.service.sam.internal.singleton.placement.Resources.Fencing;
 import carousel.service.sam.internal.stop.KillLog;
 import carousel.service.sam.internal.stop.StopRecord;
 import carousel.service.sam.internal.stop.StopTimeouts;

@@ -1,4 +1,4 @@
-/** The lifecycle of one supervised application: its instances, restarts, guard and published state. */
+/** Starts, checks, restarts and stops applications. The manual is docs/features/supervision.md. */
 @NullMarked
 package carousel.service.sam.internal.application;
 

@@ -6,7 +6,6 @@ import carousel.api.sam.Recovery;
 import carousel.api.sam.RestartRules;
 import carousel.api.sam.Risk;
 import carousel.common.process.CommandArguments;
-import carousel.text.value.Key;
 import carousel.text.value.ValueReader;
 import java.net.URI;
 import java.net.URISyntaxException;
@@ -48,11 +47,11 @@ public final class ApplicationKeys {
         List<String> of(String mainClass, String classPath, List<String> options);
     }
 
-    /** Maps each renamed key to the deprecated name that it had in release 0.2.0. */
-    private static final Map<String, String> DEPRECATED_NAMES = Map.of(
-            SamKeys.WORKING_DIR.name(), SamKeys.FOLDER.name(),
-            SamKeys.RESTART_DELAY.name(), SamKeys.RESTART_PAUSE.name(),
-            SamKeys.RESTART_MAX_DELAY.name(), SamKeys.RESTART_LONGEST_PAUSE.name());
+    /** The successor of each removed key. */
+    public static final Map<String, String> SUCCESSORS = Map.of(
+            "folder", SamKeys.WORKING_DIR.name(),
+            "restart_pause", SamKeys.RESTART_DELAY.name(),
+            "restart_longest_pause", SamKeys.RESTART_MAX_DELAY.name());
 
     private final Map<String, String> keys;
     private final ValueReader<IllegalArgumentException> values;
@@ -75,26 +74,6 @@ public final class ApplicationKeys {
         return new ApplicationKeys(keys, java).parse();
     }
 
-    /** Returns a copy of the keys with the names that release 0.2.0 understands. */
-    public static Map<String, String> withDeprecatedNames(Map<String, String> keys) {
-        Map<String, String> renamed = new TreeMap<>();
-        keys.forEach((key, value) -> renamed.put(DEPRECATED_NAMES.getOrDefault(key, key), value));
-        return renamed;
-    }
-
-    /** Returns a key with the name under which it is set, so that errors quote the name that the user wrote. */
-    private Key inUse(Key key) {
-        String deprecated = DEPRECATED_NAMES.get(key.name());
-        if (deprecated == null || !keys.containsKey(deprecated)) {
-            return key;
-        }
-        if (keys.containsKey(key.name())) {
-            throw new IllegalArgumentException("both " + key.name() + " and its deprecated alias " + deprecated
-                    + " are set; remove " + deprecated);
-        }
-        return key.named(deprecated);
-    }
-
     public static boolean isName(String text) {
         return text.matches(NAME);
     }
@@ -112,7 +91,6 @@ public final class ApplicationKeys {
         if (application.allowsMountWithoutWatchdog()) {
             keys.put(SamKeys.MOUNT_WITHOUT_WATCHDOG.name(), "yes");
         }
-        // An older supervisor that takes the application over does not know these keys.
         if (application.fall() != Application.DEFAULT_FALL) {
             keys.put(SamKeys.FALL.name(), Integer.toString(application.fall()));
         }
@@ -201,8 +179,7 @@ public final class ApplicationKeys {
                 health,
                 interval(health),
                 values.longNumber(SamKeys.START_TIMEOUT),
-                Recovery.valueOf(values.text(SamKeys.RECOVERY, RECOVERY, "restart or quit")
-                        .toUpperCase(Locale.ROOT)),
+                recovery(),
                 values.flag(SamKeys.QUORUM) && !isSingleton(), // for a singleton, losing quorum is not a failure
                 values.flag(SamKeys.CMAP),
                 signal(),
@@ -230,6 +207,11 @@ public final class ApplicationKeys {
             throw new IllegalArgumentException("the key disk_timeout requires the key unit");
         }
         return application;
+    }
+
+    private Recovery recovery() {
+        return Recovery.valueOf(
+                values.text(SamKeys.RECOVERY, RECOVERY, "restart or quit").toUpperCase(Locale.ROOT));
     }
 
     private long stopTimeoutMillis() {
@@ -284,7 +266,7 @@ public final class ApplicationKeys {
 
     private boolean hasSpare() {
         boolean hasSpare = values.flag(SamKeys.SPARE);
-        if (hasSpare && SamKeys.RECOVERY.valueIn(keys).equals("quit")) {
+        if (hasSpare && recovery() == Recovery.QUIT) {
             throw new IllegalArgumentException("spare: yes has no effect with recovery: quit; remove one of them");
         }
         return hasSpare;
@@ -324,14 +306,13 @@ public final class ApplicationKeys {
     }
 
     private @Nullable Path workingDirectory() {
-        String key = inUse(SamKeys.WORKING_DIR).name();
-        String workingDirectory = keys.get(key);
+        String workingDirectory = keys.get(SamKeys.WORKING_DIR.name());
         if (workingDirectory == null) {
             return null;
         }
         if (!workingDirectory.startsWith("/")) {
             throw new IllegalArgumentException(
-                    "its " + key + " is " + workingDirectory + ", expected a path that begins with /");
+                    "its working_dir is " + workingDirectory + ", expected a path that begins with /");
         }
         return Path.of(workingDirectory);
     }
@@ -409,10 +390,10 @@ public final class ApplicationKeys {
 
     private RestartRules restarts() {
         Set<Integer> statuses = new TreeSet<>(values.numbers(SamKeys.FINAL_STATUSES.name(), 0, MAX_STATUS));
-        long delayMillis = values.longNumber(inUse(SamKeys.RESTART_DELAY));
+        long delayMillis = values.longNumber(SamKeys.RESTART_DELAY);
         return new RestartRules(
                 delayMillis,
-                values.longNumber(inUse(SamKeys.RESTART_MAX_DELAY)
+                values.longNumber(SamKeys.RESTART_MAX_DELAY
                         .withDefault(Math.max(delayMillis, SamKeys.RESTART_MAX_DELAY.defaultNumber()))
                         .between(delayMillis, SamKeys.MAX_MILLIS)),
                 values.longNumber(SamKeys.RESTART_SETTLING),

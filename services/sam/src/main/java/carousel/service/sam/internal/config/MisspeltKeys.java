@@ -7,8 +7,9 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Rejects keys of an application that resemble a known key. Ignoring such a key could run the application as root or on
- * all nodes. Other unknown keys cause only a warning, when corosync.conf is read.
+ * Rejects keys of an application that resemble a known key, or have been removed. Ignoring such a key could run the
+ * application as root, on all nodes or in another directory. Other unknown keys cause only a warning, when
+ * corosync.conf is read.
  */
 final class MisspeltKeys {
     /** Sorted like the list from which the parser of corosync.conf takes its suggestions. */
@@ -18,9 +19,13 @@ final class MisspeltKeys {
 
     private MisspeltKeys() {}
 
-    /** Throws {@link IllegalArgumentException} for the first misspelt key or subsection. */
+    /** Throws {@link IllegalArgumentException} for the first misspelt or removed key or subsection. */
     static void reject(Set<String> keys) {
         for (String key : new TreeSet<>(keys)) {
+            String successor = ApplicationKeys.SUCCESSORS.get(key);
+            if (successor != null) {
+                throw new IllegalArgumentException("its key " + key + " has been removed; rename it to " + successor);
+            }
             int dot = key.indexOf('.');
             if (dot < 0) {
                 reject("key", key, KEYS);

@@ -144,17 +144,6 @@ final class SamKeys {
     /** The limit of processes and threads. */
     static final Key TASKS_MAX = TABLE.add(Key.number("tasks_max").between(1, MAX_TASKS));
 
-    /** A deprecated alias of {@code working_dir}. */
-    static final Key FOLDER = TABLE.add(WORKING_DIR.named("folder").defaultIs("none"));
-
-    /** A deprecated alias of {@code restart_delay}. */
-    static final Key RESTART_PAUSE =
-            TABLE.add(RESTART_DELAY.named("restart_pause").defaultIs("none"));
-
-    /** A deprecated alias of {@code restart_max_delay}. */
-    static final Key RESTART_LONGEST_PAUSE =
-            TABLE.add(RESTART_MAX_DELAY.named("restart_longest_pause").defaultIs("none"));
-
     static final KeyTable VARIABLES = new KeyTable("sam-application", "sam.application");
 
     /**

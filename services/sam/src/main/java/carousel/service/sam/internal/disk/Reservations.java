@@ -1,6 +1,6 @@
 package carousel.service.sam.internal.disk;
 
-import carousel.service.sam.internal.singleton.EarlierOwners;
+import carousel.service.sam.internal.singleton.placement.EarlierOwners;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;

@@ -1,4 +1,4 @@
-/** Describes the mounts and block devices of applications. */
+/** Describes and watches the disks of singletons: their mounts, block devices and reservations. */
 @NullMarked
 package carousel.service.sam.internal.disk;
 

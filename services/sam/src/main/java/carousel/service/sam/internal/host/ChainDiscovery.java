@@ -13,7 +13,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
-import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -41,7 +40,7 @@ final class ChainDiscovery {
     private final Application application;
     private final Query query;
     private final Function<String, Optional<String>> restrictedBy;
-    private final Predicate<String> wasStartedUnrecorded;
+    private final boolean wasStartedUnrecorded;
 
     private final Set<String> seen = new HashSet<>();
     private final List<String> parts = new ArrayList<>();
@@ -56,13 +55,13 @@ final class ChainDiscovery {
      * Prepares a discovery.
      *
      * @param restrictedBy returns the application for which a unit has a drop-in
-     * @param wasStartedUnrecorded whether the node may have started a unit without recording the mounts that it needs
+     * @param wasStartedUnrecorded whether the node may have started the units without recording the mounts that they need
      */
     ChainDiscovery(
             Application application,
             Query query,
             Function<String, Optional<String>> restrictedBy,
-            Predicate<String> wasStartedUnrecorded) {
+            boolean wasStartedUnrecorded) {
         this.wasStartedUnrecorded = wasStartedUnrecorded;
         this.application = application;
         this.query = query;
@@ -92,7 +91,7 @@ final class ChainDiscovery {
             requireUnclaimed(unit);
             boolean runsUncontrolled =
                     !Systemd.isInactive(properties) && restrictedBy.apply(unit).isEmpty();
-            if (runsUncontrolled || wasStartedUnrecorded.test(unit)) {
+            if (runsUncontrolled || wasStartedUnrecorded) {
                 startedUnrecorded.add(unit);
             }
             if (application.isSingleton()) {

@@ -1,10 +1,10 @@
 package carousel.service.sam.internal.host;
 
-import static carousel.service.sam.internal.requirement.ProgramFiles.PROCESS_ENCODING;
+import static carousel.service.sam.internal.application.requirement.ProgramFiles.PROCESS_ENCODING;
 
 import carousel.api.sam.Application;
 import carousel.api.sam.Health;
-import carousel.service.sam.internal.requirement.ProgramFiles;
+import carousel.service.sam.internal.application.requirement.ProgramFiles;
 import java.io.File;
 import java.io.IOException;
 import java.nio.charset.Charset;

@@ -1,7 +1,7 @@
 package carousel.service.sam.internal.host;
 
 import carousel.api.sam.Application;
-import carousel.service.sam.internal.lease.Permit;
+import carousel.service.sam.internal.singleton.lease.Permit;
 import java.io.IOException;
 import java.util.List;
 import java.util.Set;

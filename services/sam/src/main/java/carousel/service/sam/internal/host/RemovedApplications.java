@@ -1,6 +1,6 @@
 package carousel.service.sam.internal.host;
 
-import carousel.service.sam.internal.output.OutputFile;
+import carousel.service.sam.internal.application.output.OutputFile;
 import java.io.IOException;
 import java.nio.file.DirectoryNotEmptyException;
 import java.nio.file.Files;

@@ -7,7 +7,7 @@ import carousel.service.sam.internal.disk.DeviceStack;
 import carousel.service.sam.internal.disk.Disk;
 import carousel.service.sam.internal.disk.ReservableDisk;
 import carousel.service.sam.internal.disk.Reservations;
-import carousel.service.sam.internal.singleton.EarlierOwners;
+import carousel.service.sam.internal.singleton.placement.EarlierOwners;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

@@ -2,7 +2,7 @@ package carousel.service.sam.internal.host;
 
 import carousel.api.process.ChildProcesses;
 import carousel.common.process.Program;
-import carousel.service.sam.internal.requirement.UnitRequirements;
+import carousel.service.sam.internal.application.requirement.UnitRequirements;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;

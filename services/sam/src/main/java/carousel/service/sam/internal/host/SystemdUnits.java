@@ -84,7 +84,7 @@ final class SystemdUnits implements Units {
                         application,
                         units -> UnitNames.properties(units, ChainDiscovery.PROPERTIES),
                         unit -> Optional.ofNullable(owners.get(unit)),
-                        script::wasUsedByEarlierRelease)
+                        false)
                 .discover();
     }
 

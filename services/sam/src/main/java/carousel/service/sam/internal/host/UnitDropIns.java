@@ -101,7 +101,7 @@ record UnitDropIns(Path stateDirectory, UnitScript script) {
                 + "ConditionPathExists=" + permit + ".env\n"
                 + "ConditionPathExists=!" + permit + ".stopping\n";
         boolean isListedService = unit.equals(listedUnit) && unit.endsWith(".service");
-        // An instance that release 0.8.0 has started relies on the signals of systemd.
+        // For nodes of 0.8.0: an instance that such a node has started relies on the signals of systemd.
         if (isListedService && (present.contains(NO_STOP_SIGNAL) || !script.hasRecord(application))) {
             content += signalSettings(
                     "mixed".equals(settings.get("KillMode")) || present.contains(WAIT_FOR_ALL),

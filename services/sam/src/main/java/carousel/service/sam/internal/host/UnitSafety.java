@@ -109,7 +109,7 @@ public final class UnitSafety {
                         application.asSingleton(),
                         units -> UnitNames.properties(units, ChainDiscovery.PROPERTIES),
                         unit -> Optional.of(application.name()).filter(name -> Files.exists(UnitDropIns.file(unit))),
-                        unit -> !application.isSingleton())
+                        !application.isSingleton())
                 .discover();
     }
 }

@@ -160,11 +160,6 @@ record UnitScript(Path script, Path directory) {
         }
     }
 
-    /** Returns whether release 0.4.0, which had a lock for each unit, has supervised this unit since the boot. */
-    boolean wasUsedByEarlierRelease(String unit) {
-        return Files.exists(directory.resolve(unit + ".lock"));
-    }
-
     /** Implements {@link Units#unreleased}. */
     Set<String> unreleased() {
         Set<String> names = new TreeSet<>();

@@ -1,6 +1,5 @@
 package carousel.service.sam.internal.io;
 
-import carousel.service.sam.internal.storage.StateFiles;
 import java.io.IOException;
 import java.net.StandardProtocolFamily;
 import java.net.UnixDomainSocketAddress;

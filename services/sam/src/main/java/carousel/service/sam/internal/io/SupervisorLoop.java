@@ -115,7 +115,9 @@ public final class SupervisorLoop implements EventLoop {
             }
             tasks.add(task);
         }
-        selector.wakeup(); // also needed on the loop thread, which may be about to block
+        if (!inEventLoop()) { // the loop runs all queued tasks before it blocks
+            selector.wakeup();
+        }
         return true;
     }
 
@@ -155,15 +157,7 @@ public final class SupervisorLoop implements EventLoop {
                     return;
                 }
                 select();
-                for (Timer next = timers.peek(); next != null && isDue(next); next = timers.peek()) {
-                    next.cancel();
-                    run(next.task);
-                    if (selector.isOpen()) {
-                        // Read the applications' heartbeats before running the next timer. Otherwise a slow timer task
-                        // could cause a false heartbeat timeout.
-                        selector.selectNow(this::ready);
-                    }
-                }
+                runDueTimers();
             }
         } catch (IOException e) {
             LOG.error(
@@ -179,8 +173,22 @@ public final class SupervisorLoop implements EventLoop {
         }
     }
 
-    private boolean isDue(Timer timer) {
-        return timer.dueNanos - nanoTime() <= 0;
+    private void runDueTimers() throws IOException {
+        while (isTimerDue()) {
+            Timer next = timers.element();
+            next.cancel();
+            run(next.task);
+            if (!isTimerDue() || !selector.isOpen()) {
+                return;
+            }
+            // Read the applications' heartbeats before the next timer. Otherwise a slow timer task could cause a false
+            // heartbeat timeout.
+            selector.selectNow(this::ready);
+        }
+    }
+
+    private boolean isTimerDue() {
+        return !timers.isEmpty() && timers.element().dueNanos - nanoTime() <= 0;
     }
 
     /** Blocks until a channel is ready, the next timer is due, or a task is submitted. */

@@ -3,7 +3,6 @@ package carousel.service.sam.internal.io;
 import carousel.api.sam.Application;
 import carousel.service.sam.internal.host.Account;
 import carousel.service.sam.internal.host.LocalHost;
-import carousel.service.sam.internal.storage.StateFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

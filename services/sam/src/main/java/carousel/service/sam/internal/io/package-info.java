@@ -1,4 +1,4 @@
-/** The supervisor's event loop and its socket connections to applications. */
+/** The supervisor's event loop, and the sockets and files through which it reaches applications. */
 @NullMarked
 package carousel.service.sam.internal.io;
 

@@ -1,13 +1,13 @@
 package carousel.service.sam.internal.report;
 
-import carousel.api.diagnosis.Problem;
 import carousel.api.internal.ServiceId;
 import carousel.api.internal.ServiceOffer;
-import carousel.api.maintenance.MaintenanceState;
+import carousel.api.internal.diagnosis.Problem;
+import carousel.api.internal.maintenance.MaintenanceState;
 import carousel.api.sam.ApplicationStatus;
 import carousel.api.sam.SingletonStatus;
 import carousel.api.sam.SingletonStatus.Phase;
-import carousel.service.sam.internal.singleton.Candidacy;
+import carousel.service.sam.internal.singleton.placement.Candidacy;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;

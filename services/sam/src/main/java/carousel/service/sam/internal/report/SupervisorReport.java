@@ -1,15 +1,15 @@
 package carousel.service.sam.internal.report;
 
-import static carousel.api.diagnosis.Problem.Severity.CRITICAL;
-import static carousel.api.diagnosis.Problem.Severity.NOTE;
-import static carousel.api.diagnosis.Problem.Severity.WARNING;
+import static carousel.api.internal.diagnosis.Problem.Severity.CRITICAL;
+import static carousel.api.internal.diagnosis.Problem.Severity.NOTE;
+import static carousel.api.internal.diagnosis.Problem.Severity.WARNING;
 
-import carousel.api.diagnosis.Problem;
+import carousel.api.internal.NodeNames;
 import carousel.api.internal.ServiceId;
 import carousel.api.internal.ServiceOffer;
 import carousel.api.internal.ServiceReport;
-import carousel.api.maintenance.MaintenanceState;
-import carousel.api.node.NodeNames;
+import carousel.api.internal.diagnosis.Problem;
+import carousel.api.internal.maintenance.MaintenanceState;
 import carousel.api.sam.ApplicationStatus;
 import carousel.api.sam.ApplicationStatus.State;
 import carousel.api.sam.SingletonStatus;

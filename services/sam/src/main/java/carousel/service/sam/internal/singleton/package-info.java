@@ -1,7 +1,4 @@
-/**
- * Decides, together with the other nodes, where each singleton application runs. The rules are in
- * docs/protocol/singletons.md.
- */
+/** Runs singletons on this node: judges whether it can serve them, and applies the decisions of the placement. */
 @NullMarked
 package carousel.service.sam.internal.singleton;
 

@@ -1,6 +1,6 @@
 package carousel.service.sam.internal.stop;
 
-import carousel.api.diagnosis.Problem;
+import carousel.api.internal.diagnosis.Problem;
 import carousel.common.file.AtomicFiles;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -14,7 +14,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Stores the {@link KillLog}. Each line has the application, the message and the advice, separated by tabs. A note has
- * the further field {@code note}. The log has the same facts, so an error of the file is only logged.
+ * the further field {@code note}, so that release 0.8.0 skips it. The log has the same facts, so an error of the file
+ * is only logged.
  */
 public final class KillFile {
     private static final Logger LOG = LoggerFactory.getLogger("SAM");

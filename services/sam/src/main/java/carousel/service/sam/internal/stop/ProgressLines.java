@@ -1,6 +1,6 @@
 package carousel.service.sam.internal.stop;
 
-import carousel.api.diagnosis.Problem;
+import carousel.api.internal.diagnosis.Problem;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;

@@ -1,7 +1,7 @@
 package carousel.service.sam.internal.stop;
 
-import carousel.api.diagnosis.Problem;
-import carousel.api.diagnosis.Problem.Severity;
+import carousel.api.internal.diagnosis.Problem;
+import carousel.api.internal.diagnosis.Problem.Severity;
 import carousel.api.loop.EventLoop;
 import carousel.api.sam.Application;
 import java.util.List;

@@ -1,7 +1,7 @@
 package carousel.service.sam.internal.stop;
 
-import carousel.api.diagnosis.Problem;
 import carousel.api.internal.ApplicationStops;
+import carousel.api.internal.diagnosis.Problem;
 import carousel.api.process.DaemonThreads;
 import carousel.common.log.Futures;
 import java.time.Duration;

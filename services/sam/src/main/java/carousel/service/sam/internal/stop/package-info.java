@@ -1,4 +1,4 @@
-/** Decides how long a stop may take, and reports the applications that had to be killed. */
+/** Stops the applications before a node or the cluster stops, limits the time of a stop, and reports kills. */
 @NullMarked
 package carousel.service.sam.internal.stop;
 

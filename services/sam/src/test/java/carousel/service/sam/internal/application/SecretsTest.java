@@ -5,9 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import carousel.api.sam.Application;
+import carousel.service.sam.internal.application.output.OutputFile;
 import carousel.service.sam.internal.config.ApplicationKeys;
 import carousel.service.sam.internal.host.LocalHost;
-import carousel.service.sam.internal.output.OutputFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

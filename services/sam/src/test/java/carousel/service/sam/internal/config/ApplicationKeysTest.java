@@ -79,7 +79,7 @@ class ApplicationKeysTest {
                 "class | Main | exactly one of the keys command, class and unit must be set",
                 "arguments | a | the key arguments requires the key class",
                 "working_dir | here | its working_dir is here, expected a path that begins with /",
-                "folder | here | its folder is here, expected a path that begins with /",
+                "working_dir | here | its working_dir is here, expected a path that begins with /",
                 "health | fine | its health is \"fine\", expected alive, heartbeat, command PROGRAM, or an http or https URL",
                 "health | command | its health is \"command\", expected alive, heartbeat, command PROGRAM, or an http or https URL",
                 "health | http://:80/ | its health is invalid, expected alive, heartbeat, command PROGRAM, or an http or https URL",
@@ -142,12 +142,11 @@ class ApplicationKeysTest {
         "restart_delay, restart_pause, 7",
         "restart_max_delay, restart_longest_pause, 7000"
     })
-    void acceptsDeprecatedKeyButNotBothNames(String key, String deprecated, String value) {
-        assertNotEquals(parse(), parse(key, value));
-        assertEquals(parse(key, value), parse(deprecated, value));
+    void rejectsRemovedKeyAndNamesItsSuccessor(String successor, String removed, String value) {
+        assertNotEquals(parse(), parse(successor, value));
         assertEquals(
-                "both " + key + " and its deprecated alias " + deprecated + " are set; remove " + deprecated,
-                assertThrows(IllegalArgumentException.class, () -> parse(key, value, deprecated, value))
+                "its key " + removed + " has been removed; rename it to " + successor,
+                assertThrows(IllegalArgumentException.class, () -> parse(removed, value))
                         .getMessage());
     }
 }

@@ -28,7 +28,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class ChainDiscoveryTest {
     private final Map<String, Map<String, String>> units = new HashMap<>();
     private final Map<String, String> dropIns = new HashMap<>();
-    private boolean isAfterUpgrade;
+    private boolean wasStartedUnrecorded;
 
     private void unit(String name, String... properties) {
         String defaults = "LoadState=loaded\nActiveState=inactive\nFragmentPath=/etc/unit\n";
@@ -42,7 +42,7 @@ class ChainDiscoveryTest {
                                 .map(name -> units.getOrDefault(name, Map.of()))
                                 .toList(),
                         name -> Optional.ofNullable(dropIns.get(name)),
-                        name -> isAfterUpgrade)
+                        wasStartedUnrecorded)
                 .discover();
     }
 
@@ -88,13 +88,13 @@ class ChainDiscoveryTest {
     }
 
     @Test
-    void takesOverTheMountOfAUnitThatRanBeforeOrUnderRelease040() throws IOException {
+    void takesOverTheMountOfAUnitThatWasStartedWithoutARecord() throws IOException {
         unit("srv.mount", "ActiveState=active");
         unit("data.mount", "ActiveState=active", "RequiredBy=local-fs.target");
         unit("db.service", "Requires=srv.mount data.mount", "ActiveState=active");
         assertEquals(List.of("srv.mount"), discover("db.service").mounts());
         unit("db.service", "Requires=srv.mount data.mount");
-        isAfterUpgrade = true;
+        wasStartedUnrecorded = true;
         assertEquals(List.of("srv.mount"), discover("db.service").exclusiveMounts());
     }
 

@@ -7,11 +7,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import carousel.api.sam.Application;
-import carousel.service.sam.internal.lease.GuardLease;
-import carousel.service.sam.internal.lease.NodeLease;
-import carousel.service.sam.internal.lease.Permit;
-import carousel.service.sam.internal.singleton.FakeWatchdog;
-import carousel.service.sam.internal.singleton.TestPermits;
+import carousel.service.sam.internal.singleton.lease.GuardLease;
+import carousel.service.sam.internal.singleton.lease.NodeLease;
+import carousel.service.sam.internal.singleton.lease.Permit;
+import carousel.service.sam.internal.singleton.placement.FakeWatchdog;
+import carousel.service.sam.internal.singleton.placement.TestPermits;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Tests that {@code unit.sh release} succeeds only with the evidence that docs/protocol/singletons.md lists. */
+/** Tests that {@code unit.sh release} succeeds only with the evidence that services/sam/spec/singletons.md lists. */
 class ReleaseScriptsTest {
     private static final String INACTIVE = "ActiveState=inactive\n";
     private static final String FAILED = "ActiveState=failed\n";

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import carousel.api.sam.Application;
 import carousel.service.sam.internal.config.ApplicationKeys;
 import carousel.service.sam.internal.disk.Disk;
-import carousel.service.sam.internal.singleton.EarlierOwners;
+import carousel.service.sam.internal.singleton.placement.EarlierOwners;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;

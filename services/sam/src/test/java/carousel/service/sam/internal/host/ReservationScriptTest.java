@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import carousel.service.sam.internal.host.SimulatedServer.Link;
 import carousel.service.sam.internal.host.SimulatedTarget.Response;
-import carousel.service.sam.internal.singleton.EarlierOwners;
+import carousel.service.sam.internal.singleton.placement.EarlierOwners;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;

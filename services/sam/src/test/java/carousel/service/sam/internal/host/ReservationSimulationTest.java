@@ -8,7 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import carousel.service.sam.internal.host.ScriptHost.Bug;
 import carousel.service.sam.internal.host.SimulatedServer.Link;
 import carousel.service.sam.internal.host.SimulatedTarget.Write;
-import carousel.service.sam.internal.singleton.EarlierOwners;
+import carousel.service.sam.internal.singleton.placement.EarlierOwners;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import carousel.service.sam.internal.host.SimulatedTarget.Response;
-import carousel.service.sam.internal.singleton.EarlierOwners;
+import carousel.service.sam.internal.singleton.placement.EarlierOwners;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.ArrayList;

@@ -3,17 +3,17 @@ package carousel.service.sam.internal.report;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import carousel.api.diagnosis.Problem;
+import carousel.api.internal.NodeNames;
 import carousel.api.internal.ServiceId;
 import carousel.api.internal.ServiceOffer;
 import carousel.api.internal.ServiceReport;
-import carousel.api.maintenance.MaintenanceState;
-import carousel.api.node.NodeNames;
+import carousel.api.internal.diagnosis.Problem;
+import carousel.api.internal.maintenance.MaintenanceState;
 import carousel.api.sam.ApplicationStatus;
 import carousel.api.sam.ApplicationStatus.State;
 import carousel.api.sam.SingletonStatus;
 import carousel.api.sam.SingletonStatus.Phase;
-import carousel.service.sam.internal.singleton.Candidacy;
+import carousel.service.sam.internal.singleton.placement.Candidacy;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
@@ -62,11 +62,12 @@ class SupervisorReportTest {
     @Test
     void anApplicationThatDoesNotRunIsAFaultInEveryState() {
         for (State state : EnumSet.complementOf(EnumSet.of(State.RUNNING, State.STARTING, State.STANDBY))) {
-            List<Problem> found = problems(new ApplicationStatus("db", state, 1, 0, 0, 0, "exit status 3"));
+            List<Problem> found = problems(new ApplicationStatus("db", state, 1, 0, 0, 0, "exit status 3", "", null));
             assertEquals(1, found.size(), state::toString);
             assertTrue(found.get(0).isFault() && found.get(0).message().contains("exit status 3"), found::toString);
         }
-        assertEquals(List.of(), summary(new ApplicationStatus("db", State.RUNNING, 2, 9, 8, 1, "exit status 3")));
+        assertEquals(
+                List.of(), summary(new ApplicationStatus("db", State.RUNNING, 2, 9, 8, 1, "exit status 3", "", null)));
     }
 
     @Test
@@ -208,7 +209,8 @@ class SupervisorReportTest {
     void otherApplicationIsUsableOnlyWhileItRuns() {
         ServiceId id = new ServiceId(ServiceId.Kind.APPLICATION, "db");
         for (State state : State.values()) {
-            ServiceOffer offer = offer(Candidacy.State.USABLE, new ApplicationStatus("db", state, 1, 0, 0, 0, ""))
+            ServiceOffer offer = offer(
+                            Candidacy.State.USABLE, new ApplicationStatus("db", state, 1, 0, 0, 0, "", "", null))
                     .offers()
                     .get(0);
             assertEquals(

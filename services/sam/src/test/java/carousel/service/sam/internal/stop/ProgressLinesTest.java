@@ -2,7 +2,7 @@ package carousel.service.sam.internal.stop;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import carousel.api.diagnosis.Problem;
+import carousel.api.internal.diagnosis.Problem;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;

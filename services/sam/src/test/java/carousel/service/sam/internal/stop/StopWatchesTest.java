@@ -2,8 +2,8 @@ package carousel.service.sam.internal.stop;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import carousel.api.diagnosis.Problem;
 import carousel.api.internal.ApplicationStops.Watch;
+import carousel.api.internal.diagnosis.Problem;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

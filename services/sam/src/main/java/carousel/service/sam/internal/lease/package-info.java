@@ -1,5 +1,0 @@
-/** Passes the end of the node's lease to each instance of a singleton, and to its guard. */
-@NullMarked
-package carousel.service.sam.internal.lease;
-
-import org.jspecify.annotations.NullMarked;

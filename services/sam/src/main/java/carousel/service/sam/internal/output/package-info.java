@@ -1,5 +1,0 @@
-/** The files that receive the output of applications. */
-@NullMarked
-package carousel.service.sam.internal.output;
-
-import org.jspecify.annotations.NullMarked;
