@@ -1,13 +1,12 @@
 package carousel.service.maglev.internal;
 
-import carousel.api.config.AddressText;
-import carousel.api.maglev.BalancerStatus;
+import carousel.api.internal.config.AddressText;
+import carousel.api.internal.maglev.BalancerStatus;
+import carousel.api.internal.maglev.BalancerStatus.Role;
 import carousel.service.maglev.internal.floating.FloatingStatus;
 import carousel.text.TextTable;
 import java.net.InetAddress;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 
@@ -46,10 +45,9 @@ final class FloatingView {
     }
 
     /**
-     * Returns the role for people, to whom "standby" is the maintenance mode. Scripts for earlier releases recognise a
-     * node that could take over by the last word of its line, so that word stays.
+     * Returns the role for people, to whom "standby" is the maintenance mode. The manual shows these labels.
      */
-    private static String label(FloatingStatus.Role role) {
+    private static String label(Role role) {
         return switch (role) {
             case STANDBY -> "idle, not in standby";
             case MAINTENANCE -> "in standby";
@@ -62,26 +60,23 @@ final class FloatingView {
                 status.name(),
                 addresses(status),
                 status.owner().orElse(0),
-                StateView.text(status.role()),
+                status.role(),
                 status.addresses().stream()
                         .filter(status.obstacles()::containsKey)
                         .map(AddressText::of)
                         .toList());
     }
 
-    static Map<String, Object> json(FloatingStatus status) {
-        Map<String, Object> json = new LinkedHashMap<>();
-        json.put("name", status.name());
-        json.put("addresses", addresses(status));
-        json.put("owner", ownerId(status));
-        json.put("priority", status.priority());
-        json.put("role", StateView.text(status.role()));
-        return json;
-    }
+    /** {@code owner} is 0 if there is none. */
+    record FloatingJson(String name, List<String> addresses, long owner, int priority, Role role) {}
 
-    /** Returns the owner's node id, or 0 if there is no owner. */
-    private static long ownerId(FloatingStatus status) {
-        return Integer.toUnsignedLong(status.owner().orElse(0));
+    static FloatingJson json(FloatingStatus status) {
+        return new FloatingJson(
+                status.name(),
+                addresses(status),
+                Integer.toUnsignedLong(status.owner().orElse(0)),
+                status.priority(),
+                status.role());
     }
 
     static List<String> addresses(FloatingStatus status) {

@@ -1,8 +1,8 @@
 package carousel.service.maglev.internal;
 
-import carousel.api.maglev.ForwardingState;
-import carousel.service.maglev.internal.packet.SyntheticPacket;
-import carousel.service.maglev.internal.packet.ip.NumericAddress;
+import carousel.api.internal.maglev.ForwardingState;
+import carousel.service.maglev.internal.balancer.packet.SyntheticPacket;
+import carousel.service.maglev.internal.common.ip.NumericAddress;
 import java.net.InetAddress;
 import java.nio.ByteBuffer;
 import java.util.regex.Matcher;

@@ -1,49 +1,55 @@
 package carousel.service.maglev.internal;
 
-import carousel.api.maglev.Backend;
-import carousel.api.maglev.ForwardingState;
-import carousel.api.maglev.Pool;
+import carousel.api.internal.maglev.Backend;
+import carousel.api.internal.maglev.ForwardingState;
+import carousel.api.internal.maglev.Pool;
 import carousel.text.TextTable;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.stream.Stream;
 
 /** Formats the flow, packet and byte counts of each backend. */
 record FlowView(ForwardingState state, Map<String, Long> counters) {
-    private static final String[] COUNTERS = {"active_flows", "new_flows", "packets", "bytes"};
+    record Counts(long activeFlows, long newFlows, long packets, long bytes) {}
 
-    long count(Pool pool, Backend backend, String counter) {
-        return counters.getOrDefault("backend." + pool.name() + "." + backend.name() + "." + counter, 0L);
+    Counts of(Pool pool, Backend backend) {
+        String prefix = "backend." + pool.name() + "." + backend.name() + ".";
+        return new Counts(
+                count(prefix + "active_flows"),
+                count(prefix + "new_flows"),
+                count(prefix + "packets"),
+                count(prefix + "bytes"));
+    }
+
+    private long count(String key) {
+        return counters.getOrDefault(key, 0L);
     }
 
     String text() {
         TextTable table = new TextTable("POOL", "BACKEND", "KNOWN", "NEW", "PACKETS", "BYTES");
         for (Pool pool : new TreeMap<>(state.pools()).values()) {
             for (Backend backend : pool.backends()) {
-                List<Object> cells = new ArrayList<>(List.of(pool.name(), backend.name()));
-                Stream.of(COUNTERS).forEach(counter -> cells.add(count(pool, backend, counter)));
-                table.row(cells.toArray());
+                Counts counts = of(pool, backend);
+                table.row(
+                        pool.name(),
+                        backend.name(),
+                        counts.activeFlows(),
+                        counts.newFlows(),
+                        counts.packets(),
+                        counts.bytes());
             }
         }
         return table.toString();
     }
 
-    Map<String, Object> json() {
-        Map<String, Object> pools = new TreeMap<>();
-        state.pools().values().forEach(pool -> {
-            Map<String, Object> backends = new LinkedHashMap<>();
-            pool.backends().forEach(backend -> {
-                Map<String, Object> one = new LinkedHashMap<>();
-                for (String counter : COUNTERS) {
-                    one.put(counter, count(pool, backend, counter));
-                }
-                backends.put(backend.name(), one);
-            });
+    /** Returns the counts by pool and backend. */
+    Map<String, Map<String, Counts>> json() {
+        Map<String, Map<String, Counts>> pools = new TreeMap<>();
+        for (Pool pool : state.pools().values()) {
+            Map<String, Counts> backends = new LinkedHashMap<>();
+            pool.backends().forEach(backend -> backends.put(backend.name(), of(pool, backend)));
             pools.put(pool.name(), backends);
-        });
+        }
         return pools;
     }
 }

@@ -1,10 +1,9 @@
 package carousel.service.maglev.internal;
 
-import carousel.api.maglev.ForwardingState;
-import carousel.api.maglev.Pool;
-import carousel.api.maglev.Verdict;
-import java.util.LinkedHashMap;
-import java.util.Map;
+import carousel.api.internal.maglev.ForwardingState;
+import carousel.api.internal.maglev.Pool;
+import carousel.api.internal.maglev.Verdict;
+import org.jspecify.annotations.Nullable;
 
 /** Formats the result of a flow lookup: where the data plane named {@code plane} would send a packet, and why. */
 record LookupView(Verdict verdict, String plane, ForwardingState state) {
@@ -39,25 +38,27 @@ record LookupView(Verdict verdict, String plane, ForwardingState state) {
                         forwarded.flowHash(), pool.table().size()));
     }
 
-    Map<String, Object> json() {
-        Map<String, Object> json = new LinkedHashMap<>();
-        json.put("plane", plane);
-        switch (verdict) {
-            case Verdict.Forwarded forwarded -> {
-                json.put("outcome", "forward");
-                json.put("vip", forwarded.address());
-                json.put("pool", forwarded.pool());
-                json.put("backend", forwarded.backend());
-                json.put("hash", "%016x".formatted(forwarded.flowHash()));
-                json.put("known", forwarded.known());
-            }
-            case Verdict.Dropped dropped -> {
-                json.put("outcome", "drop");
-                json.put("reason", dropped.reason().text());
-            }
-            case Verdict.Answered _ -> json.put("outcome", "answer");
-            default -> json.put("outcome", "none");
-        }
-        return json;
+    private record ForwardJson(
+            String plane, String outcome, String vip, String pool, String backend, String hash, boolean known) {}
+
+    private record OtherJson(
+            String plane, String outcome, @Nullable String reason) {}
+
+    Object json() {
+        return switch (verdict) {
+            case Verdict.Forwarded to ->
+                new ForwardJson(
+                        plane,
+                        "forward",
+                        to.address(),
+                        to.pool(),
+                        to.backend(),
+                        "%016x".formatted(to.flowHash()),
+                        to.known());
+            case Verdict.Dropped dropped ->
+                new OtherJson(plane, "drop", dropped.reason().text());
+            case Verdict.Answered _ -> new OtherJson(plane, "answer", null);
+            default -> new OtherJson(plane, "none", null);
+        };
     }
 }

@@ -1,17 +1,17 @@
 package carousel.service.maglev.internal;
 
-import carousel.api.maglev.DataPlane;
-import carousel.api.maglev.ForwardingState;
-import carousel.api.maglev.Verdict;
+import carousel.api.internal.maglev.DataPlane;
+import carousel.api.internal.maglev.ForwardingState;
+import carousel.api.internal.maglev.Verdict;
 import carousel.common.log.Futures;
-import carousel.service.maglev.internal.control.BackendChange;
-import carousel.service.maglev.internal.control.MaglevService;
-import carousel.service.maglev.internal.control.MaglevService.Report;
-import carousel.service.maglev.internal.reconcile.Installer;
-import carousel.service.maglev.internal.reconcile.NodeCondition;
-import carousel.text.Json;
+import carousel.service.maglev.internal.common.control.BackendChange;
+import carousel.service.maglev.internal.common.control.MaglevService;
+import carousel.service.maglev.internal.common.control.MaglevService.Report;
+import carousel.service.maglev.internal.common.reconcile.Installer;
+import carousel.service.maglev.internal.common.reconcile.NodeCondition;
 import carousel.text.command.CommandFailure;
 import carousel.text.command.CommandLine;
+import carousel.text.json.Json;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -35,7 +35,7 @@ public final class MaglevCommand {
               maglev [state] [--json]       Show the problems, data planes, addresses and backends.
               maglev table [--json]         Show a summary of each pool's lookup table.
               maglev flows [--json]         Show the flow and packet counts of each backend.
-              maglev lookup|way SOURCE DESTINATION [PROTOCOL] [--json]
+              maglev lookup SOURCE DESTINATION [PROTOCOL] [--json]
                                             Show where a packet would be forwarded, and why.
               maglev replay FILE FILE       Forward the packets of the first pcap file into the second.
               maglev drain BACKEND          Give a backend no new flows. It keeps its existing ones.
@@ -44,7 +44,7 @@ public final class MaglevCommand {
               maglev weight BACKEND WEIGHT  Set a backend's share of the new flows, 0 to 65535.
 
             BACKEND is a backend's name or address. POOL/BACKEND limits the change to one pool.
-            PROTOCOL is tcp (default) or udp. "way" is a deprecated alias of "lookup".
+            PROTOCOL is tcp (default) or udp.
             Outside the shell, "carousel maglev import FILE..." translates keepalived.conf.
 
             Options:
@@ -113,7 +113,7 @@ public final class MaglevCommand {
                 FlowView view = new FlowView(state, installer.counters());
                 yield json ? Json.line(view.json()) : view.text();
             }
-            case "lookup", "way" -> {
+            case "lookup" -> {
                 FlowQuery query = FlowQuery.parse(
                         operands.get(0), operands.get(1), operands.size() == 3 ? operands.get(2) : "tcp");
                 if (query.usesNat(state)) {

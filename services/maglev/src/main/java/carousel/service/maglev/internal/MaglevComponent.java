@@ -2,20 +2,20 @@ package carousel.service.maglev.internal;
 
 import carousel.api.cmap.Icmap;
 import carousel.api.cpg.Cpg;
-import carousel.api.diagnosis.ProblemSource;
-import carousel.api.maglev.DataPlane;
-import carousel.api.maintenance.Maintenance;
+import carousel.api.internal.ServiceReport;
+import carousel.api.internal.maglev.DataPlane;
+import carousel.api.internal.maintenance.Maintenance;
 import carousel.api.process.ThreadPools;
 import carousel.api.quorum.Quorum;
 import carousel.api.sam.Sam;
 import carousel.api.service.ClusterService;
-import carousel.service.maglev.internal.control.MaglevService;
-import carousel.service.maglev.internal.firewall.ForwardWatch;
-import carousel.service.maglev.internal.nat.NatPlane;
-import carousel.service.maglev.internal.plane.TunPlane;
-import carousel.service.maglev.internal.reconcile.Installer;
-import carousel.service.maglev.internal.reconcile.NetworkEvents;
-import carousel.service.maglev.internal.reconcile.RouteAnnouncer;
+import carousel.service.maglev.internal.balancer.firewall.ForwardWatch;
+import carousel.service.maglev.internal.balancer.nat.NatPlane;
+import carousel.service.maglev.internal.balancer.plane.TunPlane;
+import carousel.service.maglev.internal.common.control.MaglevService;
+import carousel.service.maglev.internal.common.reconcile.Installer;
+import carousel.service.maglev.internal.common.reconcile.NetworkEvents;
+import carousel.service.maglev.internal.common.reconcile.RouteAnnouncer;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -63,7 +63,7 @@ public final class MaglevComponent {
     private final ServiceRegistration<ClusterService> registration;
     private final ServiceRegistration<Runnable> startHook;
     private final ServiceRegistration<Runnable> applicationHook;
-    private final ServiceRegistration<ProblemSource> problems;
+    private final ServiceRegistration<ServiceReport.Source> problems;
     private final ServiceRegistration<?> keyVeto;
     private final ServiceRegistration<DataPlane> plane;
     private final ServiceRegistration<DataPlane> natPlane;
@@ -88,7 +88,8 @@ public final class MaglevComponent {
                 service.ownerRequirements()::applicationsChanged,
                 FrameworkUtil.asDictionary(Map.of("carousel.sam.on-change", true)));
         service.onFloatingChange(() -> changeHooks.forEach(Runnable::run));
-        problems = bundle.registerService(ProblemSource.class, service::fileProblems, null);
+        problems = bundle.registerService(
+                ServiceReport.Source.class, _ -> service.fileProblems().thenApply(ServiceReport::of), null);
         BiFunction<String, String, Optional<String>> veto = service::vetoOfKey;
         keyVeto = bundle.registerService(
                 BiFunction.class.getName(), veto, FrameworkUtil.asDictionary(Map.of("carousel.cmap.veto", true)));

@@ -2,12 +2,12 @@ package carousel.service.maglev.internal;
 
 import carousel.api.cmap.CmapValue;
 import carousel.api.cmap.StatisticsSource;
-import carousel.api.maglev.Backend;
-import carousel.api.maglev.ForwardingState;
-import carousel.api.maglev.Pool;
-import carousel.service.maglev.internal.control.MaglevService;
-import carousel.service.maglev.internal.reconcile.Installer;
-import carousel.service.maglev.internal.reconcile.PoolReport;
+import carousel.api.internal.maglev.Backend;
+import carousel.api.internal.maglev.ForwardingState;
+import carousel.api.internal.maglev.Pool;
+import carousel.service.maglev.internal.common.control.MaglevService;
+import carousel.service.maglev.internal.common.reconcile.Installer;
+import carousel.service.maglev.internal.common.reconcile.PoolReport;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;

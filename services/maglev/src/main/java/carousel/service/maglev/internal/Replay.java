@@ -1,9 +1,9 @@
 package carousel.service.maglev.internal;
 
-import carousel.api.maglev.ForwardingSettings;
-import carousel.api.maglev.ForwardingState;
+import carousel.api.internal.maglev.ForwardingSettings;
+import carousel.api.internal.maglev.ForwardingState;
 import carousel.api.os.FileErrors;
-import carousel.service.maglev.internal.plane.CapturePlane;
+import carousel.service.maglev.internal.balancer.plane.CapturePlane;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;

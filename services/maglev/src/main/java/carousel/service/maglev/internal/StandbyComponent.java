@@ -1,6 +1,6 @@
 package carousel.service.maglev.internal;
 
-import carousel.api.maintenance.Maintenance;
+import carousel.api.internal.maintenance.Maintenance;
 import org.jspecify.annotations.Nullable;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;

@@ -1,23 +1,25 @@
 package carousel.service.maglev.internal;
 
-import carousel.api.config.AddressText;
-import carousel.api.maglev.Backend;
-import carousel.api.maglev.BalancerStatus;
-import carousel.api.maglev.ForwardingState;
-import carousel.api.maglev.PlaneStatus;
-import carousel.api.maglev.Pool;
-import carousel.api.maglev.VirtualAddress;
-import carousel.service.maglev.internal.control.MaglevService.Report;
-import carousel.service.maglev.internal.floating.FloatingStatus.Role;
-import carousel.service.maglev.internal.reconcile.AddressReadiness;
-import carousel.service.maglev.internal.reconcile.HealthFinding;
-import carousel.service.maglev.internal.reconcile.NodeCondition;
-import carousel.service.maglev.internal.reconcile.Problem;
-import carousel.service.maglev.internal.reconcile.RouteAnnouncer.Announcement;
+import carousel.api.internal.config.AddressText;
+import carousel.api.internal.maglev.Backend;
+import carousel.api.internal.maglev.BalancerStatus;
+import carousel.api.internal.maglev.BalancerStatus.AdminState;
+import carousel.api.internal.maglev.BalancerStatus.OwnCheck;
+import carousel.api.internal.maglev.BalancerStatus.Role;
+import carousel.api.internal.maglev.ForwardingState;
+import carousel.api.internal.maglev.PlaneStatus;
+import carousel.api.internal.maglev.Pool;
+import carousel.api.internal.maglev.VirtualAddress;
+import carousel.service.maglev.internal.common.agreement.StateAgreement;
+import carousel.service.maglev.internal.common.control.MaglevService.Report;
+import carousel.service.maglev.internal.common.reconcile.AddressReadiness;
+import carousel.service.maglev.internal.common.reconcile.HealthFinding;
+import carousel.service.maglev.internal.common.reconcile.NodeCondition;
+import carousel.service.maglev.internal.common.reconcile.Problem;
+import carousel.service.maglev.internal.common.reconcile.RouteAnnouncer.Announcement;
 import carousel.text.Printable;
 import carousel.text.TextTable;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -105,7 +107,7 @@ final class StateView {
                         stateOf(pool, backend),
                         slots[i],
                         encapsulation(backend),
-                        ownCheck(pool, backend) + failure);
+                        text(ownCheck(pool, backend)) + failure);
             }
         }
         return backends;
@@ -131,11 +133,16 @@ final class StateView {
                 .map(known -> known == Announcement.UNKNOWN ? "route unknown" : text(known));
     }
 
-    private String ownCheck(Pool pool, Backend backend) {
+    private OwnCheck ownCheck(Pool pool, Backend backend) {
         return readiness
                 .finding(pool, backend)
-                .map(finding -> !finding.isRun() ? "unknown" : finding.isAlive() ? "alive" : "dead")
-                .orElse(readiness.isChecked(pool) ? "pending" : "none");
+                .map(finding ->
+                        !finding.isRun() ? OwnCheck.UNKNOWN : finding.isAlive() ? OwnCheck.ALIVE : OwnCheck.DEAD)
+                .orElse(readiness.isChecked(pool) ? OwnCheck.PENDING : OwnCheck.NONE);
+    }
+
+    private String ownCheckDetail(Pool pool, Backend backend) {
+        return readiness.finding(pool, backend).map(HealthFinding::detail).orElse("");
     }
 
     private static String protocol(VirtualAddress address) {
@@ -218,85 +225,110 @@ final class StateView {
         return IntStream.range(0, slots.length).mapToObj(index -> {
             Backend backend = pool.backends().get(index);
             String key = pool.name() + "/" + backend.name();
+            FlowView.Counts counts = flows.of(pool, backend);
             return new BalancerStatus.PoolMember(
                     pool.name(),
                     backend.name(),
                     AddressText.of(backend.address()),
-                    text(backend.state()),
-                    report.adminStates().getOrDefault(key, "up"),
+                    backend.state(),
+                    report.adminStates().getOrDefault(key, AdminState.UP),
                     report.weights().getOrDefault(key, 0),
                     (double) slots[index] / Math.max(1, pool.table().size()),
                     ownCheck(pool, backend),
-                    readiness.finding(pool, backend).map(HealthFinding::detail).orElse(""),
-                    flows.count(pool, backend, "active_flows"),
-                    flows.count(pool, backend, "bytes"));
+                    ownCheckDetail(pool, backend),
+                    counts.activeFlows(),
+                    counts.bytes());
         });
     }
 
-    Map<String, Object> json() {
-        Map<String, Object> json = new LinkedHashMap<>();
-        json.put("epoch", state.epoch());
-        json.put("problem", report.problem());
-        putCondition(json);
-        List<Object> addresses = new ArrayList<>();
-        for (VirtualAddress address : state.addresses()) {
-            Map<String, Object> one = new LinkedHashMap<>();
-            one.put("name", address.name());
-            one.put("addr", AddressText.of(address.address()));
-            one.put("proto", protocol(address));
-            one.put("port", address.port());
-            one.put("pool", address.pool());
-            AddressReadiness.Status status = services.readiness(address);
-            one.put("readiness", level(address));
-            one.put("reason", services.isFiltered(address) ? "The host's firewall drops packets." : status.reason());
-            Announcement announcement = condition.announcements().get(address.address());
-            one.put("announcement", announcement == null ? "none" : text(announcement));
-            addresses.add(one);
-        }
-        json.put("vips", addresses);
-        List<Object> backends = new ArrayList<>();
-        for (Pool pool : new TreeMap<>(state.pools()).values()) {
-            int[] slots = slots(pool);
-            for (int i = 0; i < slots.length; i++) {
-                Backend backend = pool.backends().get(i);
-                Map<String, Object> one = new LinkedHashMap<>();
-                one.put("pool", pool.name());
-                one.put("name", backend.name());
-                one.put("addr", AddressText.of(backend.address()));
-                one.put("state", text(backend.state()));
-                one.put("step", report.steps().getOrDefault(pool.name() + "/" + backend.name(), 10));
-                one.put("slots", slots[i]);
-                one.put("encap", encapsulation(backend));
-                one.put("own_check", ownCheck(pool, backend));
-                one.put(
-                        "own_check_detail",
-                        readiness
-                                .finding(pool, backend)
-                                .map(HealthFinding::detail)
-                                .orElse(""));
-                backends.add(one);
-            }
-        }
-        json.put("backends", backends);
-        json.put("floating", report.floating().stream().map(FloatingView::json).toList());
-        return json;
-    }
+    /** {@code planes} has the problems of the data planes, by name. */
+    record StateJson(
+            long epoch,
+            String problem,
+            Map<String, String> planes,
+            List<PlaneJson> dataPlanes,
+            List<ProblemJson> problems,
+            List<AddressJson> vips,
+            List<BackendJson> backends,
+            List<FloatingView.FloatingJson> floating) {}
 
-    private void putCondition(Map<String, Object> json) {
+    record PlaneJson(String condition, List<String> devices, String plane) {}
+
+    record ProblemJson(String subject, String text) {}
+
+    record AddressJson(
+            String name,
+            String addr,
+            String proto,
+            int port,
+            String pool,
+            String readiness,
+            String reason,
+            String announcement) {}
+
+    record BackendJson(
+            String pool,
+            String name,
+            String addr,
+            Backend.State state,
+            int step,
+            int slots,
+            String encap,
+            OwnCheck ownCheck,
+            String ownCheckDetail) {}
+
+    StateJson json() {
         Map<String, String> planeProblems = new TreeMap<>();
-        List<Object> planes = new ArrayList<>();
+        List<PlaneJson> planes = new ArrayList<>();
         condition.planes().forEach((name, plane) -> {
             if (!plane.problems().isEmpty()) {
                 planeProblems.put(name, String.join(" ", plane.problems()));
             }
-            planes.add(new TreeMap<>(Map.of("plane", name, "condition", condition(plane), "devices", plane.devices())));
+            planes.add(new PlaneJson(condition(plane), plane.devices(), name));
         });
-        json.put("planes", planeProblems);
-        json.put("data_planes", planes);
-        json.put(
-                "problems",
+        return new StateJson(
+                state.epoch(),
+                report.problem(),
+                planeProblems,
+                planes,
                 hostProblems(condition, report)
-                        .map(problem -> new TreeMap<>(Map.of("subject", problem.subject(), "text", problem.message())))
-                        .toList());
+                        .map(problem -> new ProblemJson(problem.subject(), problem.message()))
+                        .toList(),
+                state.addresses().stream().map(this::json).toList(),
+                new TreeMap<>(state.pools())
+                        .values().stream().flatMap(this::json).toList(),
+                report.floating().stream().map(FloatingView::json).toList());
+    }
+
+    private AddressJson json(VirtualAddress address) {
+        Announcement announcement = condition.announcements().get(address.address());
+        return new AddressJson(
+                address.name(),
+                AddressText.of(address.address()),
+                protocol(address),
+                address.port(),
+                address.pool(),
+                level(address),
+                services.isFiltered(address)
+                        ? "The host's firewall drops packets."
+                        : services.readiness(address).reason(),
+                announcement == null ? "none" : text(announcement));
+    }
+
+    private Stream<BackendJson> json(Pool pool) {
+        int[] slots = slots(pool);
+        return IntStream.range(0, slots.length).mapToObj(index -> {
+            Backend backend = pool.backends().get(index);
+            return new BackendJson(
+                    pool.name(),
+                    backend.name(),
+                    AddressText.of(backend.address()),
+                    backend.state(),
+                    report.steps().getOrDefault(pool.name() + "/" + backend.name(), StateAgreement.STEPS),
+                    slots[index],
+                    encapsulation(backend),
+                    ownCheck(pool, backend),
+                    ownCheckDetail(pool, backend));
+        });
     }
 }

@@ -1,6 +1,6 @@
 package carousel.service.maglev.internal;
 
-import carousel.service.maglev.internal.reconcile.PoolReport;
+import carousel.service.maglev.internal.common.reconcile.PoolReport;
 import carousel.text.TextTable;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -25,19 +25,27 @@ final class TableView {
         return table.toString();
     }
 
-    static Map<String, Object> json(Map<String, PoolReport> pools) {
-        Map<String, Object> json = new LinkedHashMap<>();
-        pools.forEach((name, pool) -> {
-            Map<String, Object> one = new LinkedHashMap<>();
-            one.put("table_size", pool.size());
-            one.put("min_slots", pool.minSlots());
-            one.put("max_slots", pool.maxSlots());
-            one.put("changed_slots_last", pool.changed());
-            one.put("rebuilds", pool.rebuilds());
-            one.put("build_us", pool.buildMicros());
-            one.put("digest", pool.digest());
-            json.put(name, one);
-        });
+    record TableJson(
+            int tableSize,
+            int minSlots,
+            int maxSlots,
+            int changedSlotsLast,
+            long rebuilds,
+            long buildUs,
+            String digest) {}
+
+    static Map<String, TableJson> json(Map<String, PoolReport> pools) {
+        Map<String, TableJson> json = new LinkedHashMap<>();
+        pools.forEach((name, pool) -> json.put(
+                name,
+                new TableJson(
+                        pool.size(),
+                        pool.minSlots(),
+                        pool.maxSlots(),
+                        pool.changed(),
+                        pool.rebuilds(),
+                        pool.buildMicros(),
+                        pool.digest())));
         return json;
     }
 }

@@ -2,14 +2,14 @@ package carousel.service.maglev.internal;
 
 import carousel.api.internal.ServiceId;
 import carousel.api.internal.ServiceOffer;
-import carousel.api.maglev.VirtualAddress;
-import carousel.service.maglev.internal.control.MaglevService.Report;
-import carousel.service.maglev.internal.firewall.Evidence;
-import carousel.service.maglev.internal.floating.FloatingStatus.Role;
-import carousel.service.maglev.internal.reconcile.AddressReadiness.Level;
-import carousel.service.maglev.internal.reconcile.AddressReadiness.Status;
-import carousel.service.maglev.internal.reconcile.NodeCondition;
-import carousel.service.maglev.internal.reconcile.RouteAnnouncer.Announcement;
+import carousel.api.internal.maglev.BalancerStatus.Role;
+import carousel.api.internal.maglev.VirtualAddress;
+import carousel.service.maglev.internal.balancer.firewall.Evidence;
+import carousel.service.maglev.internal.common.control.MaglevService.Report;
+import carousel.service.maglev.internal.common.reconcile.AddressReadiness.Level;
+import carousel.service.maglev.internal.common.reconcile.AddressReadiness.Status;
+import carousel.service.maglev.internal.common.reconcile.NodeCondition;
+import carousel.service.maglev.internal.common.reconcile.RouteAnnouncer.Announcement;
 
 /**
  * Tells whether this node serves each virtual address. It combines the readiness on which the hook and the election

@@ -1,4 +1,6 @@
-/** The load balancer's components, shell command and statistics. The rules are in docs/protocol/load-balancer.md. */
+/**
+ * The load balancer's components, shell command and statistics. The rules are in services/maglev/spec/load-balancer.md.
+ */
 @NullMarked
 package carousel.service.maglev.internal;
 

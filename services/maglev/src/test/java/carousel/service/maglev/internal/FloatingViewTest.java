@@ -1,9 +1,11 @@
 package carousel.service.maglev.internal;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import carousel.api.internal.maglev.BalancerStatus.Role;
 import carousel.service.maglev.internal.floating.FloatingStatus;
-import carousel.service.maglev.internal.floating.FloatingStatus.Role;
+import carousel.text.json.Json;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -17,7 +19,7 @@ class FloatingViewTest {
         String table = FloatingView.table(List.of(status)).toString();
 
         assertEquals(forPeople, table.substring(table.indexOf("100") + 3).strip());
-        assertEquals(inJson, FloatingView.json(status).get("role"));
+        assertTrue(Json.line(FloatingView.json(status)).endsWith("\"role\": \"" + inJson + "\"}"));
     }
 
     @Test

@@ -4,9 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import carousel.api.cmap.CmapValue;
+import carousel.api.internal.NodeNames;
 import carousel.api.internal.ServiceReport;
-import carousel.api.maintenance.MaintenanceState;
-import carousel.api.node.NodeNames;
+import carousel.api.internal.maintenance.MaintenanceState;
 import carousel.api.sam.ApplicationStatus;
 import carousel.api.sam.ApplicationStatus.State;
 import carousel.api.sam.Sam;
@@ -16,10 +16,10 @@ import carousel.itest.doubles.FakeNode;
 import carousel.itest.doubles.KeyOnlyConfiguration;
 import carousel.itest.doubles.ManualLoop;
 import carousel.itest.doubles.SimulatedGroup;
-import carousel.service.maglev.internal.control.MaglevService;
-import carousel.service.maglev.internal.plane.MemoryPlane;
-import carousel.service.maglev.internal.reconcile.Installer;
-import carousel.service.maglev.internal.reconcile.RouteAnnouncer;
+import carousel.service.maglev.internal.balancer.plane.MemoryPlane;
+import carousel.service.maglev.internal.common.control.MaglevService;
+import carousel.service.maglev.internal.common.reconcile.Installer;
+import carousel.service.maglev.internal.common.reconcile.RouteAnnouncer;
 import java.io.IOException;
 import java.lang.reflect.Proxy;
 import java.net.InetSocketAddress;
@@ -99,12 +99,12 @@ final class HostOffersProgram {
                 floating.excluded.priority.1: 0
                 """);
         await(
-                "checked: blocked [192.0.2.13]",
-                "excluded: excluded []",
-                "good: owner []",
-                "notifying: owner []",
-                "partial: owner [203.0.113.1]",
-                "weighted: owner []",
+                "checked: BLOCKED [192.0.2.13]",
+                "excluded: EXCLUDED []",
+                "good: OWNER []",
+                "notifying: OWNER []",
+                "partial: OWNER [203.0.113.1]",
+                "weighted: OWNER []",
                 "floating address checked is unusable",
                 "floating address good is usable",
                 "floating address notifying is usable",
@@ -136,10 +136,10 @@ final class HostOffersProgram {
                     check.script.type: command
                     command.script: /bin/false
                     """);
-            await("far: standby []", "own: standby []", down + "far", down + "own");
+            await("far: STANDBY []", "own: STANDBY []", down + "far", down + "own");
         }
         String farFails = "WARNING load_balancer floating far";
-        await("far: blocked [192.0.2.10]", "own: standby []", down + "far", down + "own", farFails);
+        await("far: BLOCKED [192.0.2.10]", "own: STANDBY []", down + "far", down + "own", farFails);
         String message = report().own().get(0).message();
         assertTrue(message.startsWith("Load balancer: floating far: The check uplink fails on this node"), message);
 
@@ -147,8 +147,8 @@ final class HostOffersProgram {
             target.bind(new InetSocketAddress(7000), BACKLOG);
             run("ip", "address", "add", "192.0.2.11/32", "dev", "lo");
             await(
-                    "far: standby []",
-                    "own: blocked [192.0.2.11]",
+                    "far: STANDBY []",
+                    "own: BLOCKED [192.0.2.11]",
                     down + "far",
                     down + "own",
                     "WARNING load_balancer floating 192.0.2.11");
@@ -156,7 +156,7 @@ final class HostOffersProgram {
 
             singletonState = State.RUNNING;
             service.ownerRequirements().applicationsChanged();
-            await("far: owner []", "own: blocked [192.0.2.11]", down + "own", "WARNING load_balancer floating own");
+            await("far: OWNER []", "own: BLOCKED [192.0.2.11]", down + "own", "WARNING load_balancer floating own");
         }
     }
 
@@ -170,7 +170,7 @@ final class HostOffersProgram {
                 floating.web.application: db
                 """);
         List<String> expected = new ArrayList<>(List.of(
-                "web: standby []",
+                "web: STANDBY []",
                 "virtual address web is unusable",
                 "CRITICAL floating_down web",
                 "CRITICAL pool_down web",
@@ -178,7 +178,7 @@ final class HostOffersProgram {
                 "WARNING load_balancer 192.0.2.10"));
         await(expected.toArray(String[]::new));
         installer.remove(plane);
-        expected.set(0, "web: blocked []");
+        expected.set(0, "web: BLOCKED []");
         await(expected.toArray(String[]::new));
     }
 
@@ -189,8 +189,8 @@ final class HostOffersProgram {
                 floating.plain.addr: 192.0.2.11
                 """);
         await(
-                "db: blocked [192.0.2.10]",
-                "plain: blocked [192.0.2.11]",
+                "db: BLOCKED [192.0.2.10]",
+                "plain: BLOCKED [192.0.2.11]",
                 "floating address plain is unusable",
                 "CRITICAL floating_down db",
                 "CRITICAL floating_down plain",

@@ -4,9 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import carousel.api.maglev.BalancerStatus;
-import carousel.api.maglev.LoadBalancer;
-import carousel.service.maglev.internal.packet.Packets;
+import carousel.api.internal.maglev.BalancerStatus;
+import carousel.api.internal.maglev.LoadBalancer;
+import carousel.service.maglev.internal.balancer.packet.Packets;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -48,7 +48,8 @@ class LoadBalancerComponentTest {
                 "maglev.floating.db.priority.1", "0",
                 "maglev.floating.www.addr", "192.0.2.8"))) {
             assertEquals(
-                    List.of(new BalancerStatus.Floating("db", List.of("192.0.2.9"), 0, "excluded")),
+                    List.of(new BalancerStatus.Floating(
+                            "db", List.of("192.0.2.9"), 0, BalancerStatus.Role.EXCLUDED, List.of())),
                     new LoadBalancerComponent(starting.installer, starting.service)
                             .status()
                             .get()
@@ -63,7 +64,7 @@ class LoadBalancerComponentTest {
         apply(api.disable("10.77.0.12"));
         apply(api.setWeight("10.77.0.13", 7));
         assertEquals(
-                List.of("draining draining 1 0.0", "down disabled 1 0.0", "up up 7 1.0"),
+                List.of("DRAINING DRAINING 1 0.0", "DOWN DISABLED 1 0.0", "UP UP 7 1.0"),
                 api.status().get().backends().stream()
                         .map(one -> one.state() + " " + one.configuredState() + " " + one.weight() + " " + one.share())
                         .toList());

@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import carousel.service.maglev.internal.packet.Packets;
+import carousel.service.maglev.internal.balancer.packet.Packets;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -208,10 +208,33 @@ class MaglevCommandTest {
     }
 
     @Test
-    void acceptsDeprecatedWayAsAliasOfLookup() throws Exception {
+    void jsonKeepsItsNamesAndOrder() throws Exception {
+        balancer.set("floating.ip.addr", "192.0.2.20");
+        balancer.set("floating.ip.priority.1", "0");
         balancer.configure();
-
-        assertEquals(run("lookup", "10.9.1.5:51000", "192.0.2.10:80"), run("way", "10.9.1.5:51000", "192.0.2.10:80"));
+        balancer.set("pool.web.backends", "10.77.0.11");
+        balancer.set("persistent", "yes");
+        balancer.node.loop.advanceMillis(500);
+        String all = String.join(
+                "\n",
+                run("--json"),
+                run("flows", "--json"),
+                run("table", "--json").replaceFirst("us\": \\d+", "us\": 0"),
+                run("lookup", "10.9.1.5:51000", "192.0.2.10:80", "--json"));
+        assertEquals("""
+                {"epoch": 1002, "problem": "", "planes": {}, "data_planes": [{"condition": "forwarding, persistent", \
+                "devices": [], "plane": "memory"}], "problems": [], "vips": [{"name": "web", "addr": "192.0.2.10", \
+                "proto": "tcp", "port": 80, "pool": "web", "readiness": "ready", "reason": "", "announcement": \
+                "none"}], "backends": [{"pool": "web", "name": "10.77.0.11", "addr": "10.77.0.11", "state": "up", \
+                "step": 10, "slots": 65537, "encap": "gre", "own_check": "none", "own_check_detail": ""}], \
+                "floating": [{"name": "ip", "addresses": ["192.0.2.20"], "owner": 0, "priority": 0, "role": \
+                "excluded"}]}
+                {"web": {"10.77.0.11": {"active_flows": 0, "new_flows": 0, "packets": 0, "bytes": 0}}}
+                {"web": {"table_size": 65537, "min_slots": 65537, "max_slots": 65537, "changed_slots_last": 43691, \
+                "rebuilds": 2, "build_us": 0, "digest": \
+                "ccdfec163ea23ff794acfd1706b5abaf44298ff47b09721489ba6392c40e16ed"}}
+                {"plane": "memory", "outcome": "forward", "vip": "web", "pool": "web", "backend": "10.77.0.11", \
+                "hash": "04e6586fe4e287cd", "known": false}""", all);
     }
 
     @Test

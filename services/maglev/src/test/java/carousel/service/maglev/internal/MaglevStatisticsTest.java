@@ -3,7 +3,7 @@ package carousel.service.maglev.internal;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import carousel.api.cmap.CmapValue;
-import carousel.service.maglev.internal.packet.Packets;
+import carousel.service.maglev.internal.balancer.packet.Packets;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 

@@ -2,19 +2,19 @@ package carousel.service.maglev.internal;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import carousel.api.diagnosis.Problem;
+import carousel.api.internal.NodeNames;
 import carousel.api.internal.ServiceId;
 import carousel.api.internal.ServiceOffer;
 import carousel.api.internal.ServiceReport;
-import carousel.api.maglev.DataPlane;
-import carousel.api.maglev.PlaneStatus;
-import carousel.api.maintenance.MaintenanceState;
-import carousel.api.node.NodeNames;
-import carousel.service.maglev.internal.control.MaglevService.Report;
-import carousel.service.maglev.internal.control.Stalls;
+import carousel.api.internal.diagnosis.Problem;
+import carousel.api.internal.maglev.BalancerStatus.Role;
+import carousel.api.internal.maglev.DataPlane;
+import carousel.api.internal.maglev.PlaneStatus;
+import carousel.api.internal.maintenance.MaintenanceState;
+import carousel.service.maglev.internal.balancer.packet.Packets;
+import carousel.service.maglev.internal.common.control.MaglevService.Report;
+import carousel.service.maglev.internal.common.control.Stalls;
 import carousel.service.maglev.internal.floating.FloatingStatus;
-import carousel.service.maglev.internal.floating.FloatingStatus.Role;
-import carousel.service.maglev.internal.packet.Packets;
 import java.lang.reflect.Proxy;
 import java.util.List;
 import java.util.Map;

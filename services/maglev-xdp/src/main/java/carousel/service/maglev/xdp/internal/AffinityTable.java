@@ -1,6 +1,6 @@
 package carousel.service.maglev.xdp.internal;
 
-import carousel.api.maglev.SharedFlows.Phase;
+import carousel.api.internal.maglev.SharedFlows.Phase;
 import java.nio.ByteBuffer;
 
 /** The BPF map {@code affinities}. An entry holds a tag, its expiry time and the backend's row (affinity.h). */

@@ -1,10 +1,10 @@
 package carousel.service.maglev.xdp.internal;
 
-import carousel.api.maglev.Backend;
-import carousel.api.maglev.Backend.Encapsulation;
-import carousel.api.maglev.Backend.State;
-import carousel.api.maglev.ForwardingSettings;
-import carousel.api.maglev.Pool;
+import carousel.api.internal.maglev.Backend;
+import carousel.api.internal.maglev.Backend.Encapsulation;
+import carousel.api.internal.maglev.Backend.State;
+import carousel.api.internal.maglev.ForwardingSettings;
+import carousel.api.internal.maglev.Pool;
 import java.io.IOException;
 import java.net.Inet4Address;
 import java.net.InetAddress;

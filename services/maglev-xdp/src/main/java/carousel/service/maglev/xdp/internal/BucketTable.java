@@ -1,6 +1,6 @@
 package carousel.service.maglev.xdp.internal;
 
-import carousel.api.maglev.SharedFlows.Phase;
+import carousel.api.internal.maglev.SharedFlows.Phase;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteBuffer;

@@ -1,6 +1,6 @@
 package carousel.service.maglev.xdp.internal;
 
-import carousel.api.maglev.SharedFlows.Phase;
+import carousel.api.internal.maglev.SharedFlows.Phase;
 import java.nio.ByteBuffer;
 import java.util.List;
 

@@ -1,12 +1,12 @@
 package carousel.service.maglev.xdp.internal;
 
-import carousel.api.maglev.BackendId;
-import carousel.api.maglev.DropReason;
+import carousel.api.internal.maglev.BackendId;
+import carousel.api.internal.maglev.DropReason;
 import java.io.IOException;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Reads the XDP program's counters under the names of {@link carousel.api.maglev.DataPlane#counters}. */
+/** Reads the XDP program's counters under the names of {@link carousel.api.internal.maglev.DataPlane#counters}. */
 final class Counters {
     private final KernelState state;
     private final Map<String, Long> counters = new TreeMap<>();

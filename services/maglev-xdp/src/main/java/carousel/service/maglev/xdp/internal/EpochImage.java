@@ -1,13 +1,13 @@
 package carousel.service.maglev.xdp.internal;
 
-import carousel.api.maglev.Affinity;
-import carousel.api.maglev.Backend.Encapsulation;
-import carousel.api.maglev.ConnectionHash;
-import carousel.api.maglev.ForwardingSettings;
-import carousel.api.maglev.HashKey;
-import carousel.api.maglev.Pool;
-import carousel.api.maglev.VirtualAddress;
-import carousel.api.maglev.VirtualAddress.FlowKey;
+import carousel.api.internal.maglev.Affinity;
+import carousel.api.internal.maglev.Backend.Encapsulation;
+import carousel.api.internal.maglev.ConnectionHash;
+import carousel.api.internal.maglev.ForwardingSettings;
+import carousel.api.internal.maglev.HashKey;
+import carousel.api.internal.maglev.Pool;
+import carousel.api.internal.maglev.VirtualAddress;
+import carousel.api.internal.maglev.VirtualAddress.FlowKey;
 import java.io.IOException;
 import java.net.Inet4Address;
 import java.nio.ByteBuffer;

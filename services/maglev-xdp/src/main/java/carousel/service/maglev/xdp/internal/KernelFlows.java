@@ -1,7 +1,7 @@
 package carousel.service.maglev.xdp.internal;
 
-import carousel.api.maglev.BackendId;
-import carousel.api.maglev.SharedFlows;
+import carousel.api.internal.maglev.BackendId;
+import carousel.api.internal.maglev.SharedFlows;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;

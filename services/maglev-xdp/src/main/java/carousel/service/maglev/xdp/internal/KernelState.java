@@ -1,12 +1,12 @@
 package carousel.service.maglev.xdp.internal;
 
-import carousel.api.maglev.Backend;
-import carousel.api.maglev.BackendId;
-import carousel.api.maglev.ForwardingSettings;
-import carousel.api.maglev.ForwardingState;
-import carousel.api.maglev.Pool;
-import carousel.api.maglev.VirtualAddress;
-import carousel.api.os.SystemCallException;
+import carousel.api.internal.maglev.Backend;
+import carousel.api.internal.maglev.BackendId;
+import carousel.api.internal.maglev.ForwardingSettings;
+import carousel.api.internal.maglev.ForwardingState;
+import carousel.api.internal.maglev.Pool;
+import carousel.api.internal.maglev.VirtualAddress;
+import carousel.api.internal.os.SystemCallException;
 import com.sun.jna.Memory;
 import java.io.IOException;
 import java.net.InetAddress;

@@ -1,6 +1,6 @@
 package carousel.service.maglev.xdp.internal;
 
-import carousel.api.os.SystemCallException;
+import carousel.api.internal.os.SystemCallException;
 import com.sun.jna.Native;
 import com.sun.jna.NativeLibrary;
 import com.sun.jna.Platform;

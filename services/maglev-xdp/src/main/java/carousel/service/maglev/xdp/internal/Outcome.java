@@ -1,6 +1,6 @@
 package carousel.service.maglev.xdp.internal;
 
-import carousel.api.maglev.DropReason;
+import carousel.api.internal.maglev.DropReason;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

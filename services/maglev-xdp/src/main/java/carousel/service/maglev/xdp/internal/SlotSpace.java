@@ -1,6 +1,6 @@
 package carousel.service.maglev.xdp.internal;
 
-import carousel.api.maglev.LookupTable;
+import carousel.api.internal.maglev.LookupTable;
 import java.nio.ByteBuffer;
 import java.util.Comparator;
 import java.util.HashMap;

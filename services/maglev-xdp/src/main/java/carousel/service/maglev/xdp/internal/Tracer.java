@@ -1,8 +1,8 @@
 package carousel.service.maglev.xdp.internal;
 
-import carousel.api.maglev.BackendId;
-import carousel.api.maglev.DropReason;
-import carousel.api.maglev.Verdict;
+import carousel.api.internal.maglev.BackendId;
+import carousel.api.internal.maglev.DropReason;
+import carousel.api.internal.maglev.Verdict;
 import com.sun.jna.Memory;
 import java.io.IOException;
 import java.nio.ByteBuffer;

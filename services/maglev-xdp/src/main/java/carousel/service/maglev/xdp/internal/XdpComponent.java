@@ -1,7 +1,7 @@
 package carousel.service.maglev.xdp.internal;
 
-import carousel.api.maglev.DataPlane;
-import carousel.api.maglev.FlowKeeper;
+import carousel.api.internal.maglev.DataPlane;
+import carousel.api.internal.maglev.FlowKeeper;
 import carousel.api.process.ThreadPools;
 import java.util.Map;
 import java.util.concurrent.ScheduledExecutorService;

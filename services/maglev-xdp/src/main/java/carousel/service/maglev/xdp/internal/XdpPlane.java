@@ -1,13 +1,13 @@
 package carousel.service.maglev.xdp.internal;
 
-import carousel.api.maglev.DataPlane;
-import carousel.api.maglev.FlowKeeper;
-import carousel.api.maglev.ForwardingSettings;
-import carousel.api.maglev.ForwardingState;
-import carousel.api.maglev.PlaneStatus;
-import carousel.api.maglev.Verdict;
-import carousel.api.maglev.VirtualAddress;
-import carousel.api.os.SystemCallException;
+import carousel.api.internal.maglev.DataPlane;
+import carousel.api.internal.maglev.FlowKeeper;
+import carousel.api.internal.maglev.ForwardingSettings;
+import carousel.api.internal.maglev.ForwardingState;
+import carousel.api.internal.maglev.PlaneStatus;
+import carousel.api.internal.maglev.Verdict;
+import carousel.api.internal.maglev.VirtualAddress;
+import carousel.api.internal.os.SystemCallException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.FileSystemException;

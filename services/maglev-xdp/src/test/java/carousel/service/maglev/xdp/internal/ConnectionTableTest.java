@@ -2,9 +2,9 @@ package carousel.service.maglev.xdp.internal;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import carousel.api.maglev.Backend.Encapsulation;
-import carousel.api.maglev.Backend.State;
-import carousel.api.maglev.SharedFlows.Phase;
+import carousel.api.internal.maglev.Backend.Encapsulation;
+import carousel.api.internal.maglev.Backend.State;
+import carousel.api.internal.maglev.SharedFlows.Phase;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;

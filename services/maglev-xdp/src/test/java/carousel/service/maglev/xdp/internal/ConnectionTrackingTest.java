@@ -3,9 +3,9 @@ package carousel.service.maglev.xdp.internal;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import carousel.api.maglev.Backend.Encapsulation;
-import carousel.api.maglev.Backend.State;
-import carousel.api.maglev.VirtualAddress.FlowKey;
+import carousel.api.internal.maglev.Backend.Encapsulation;
+import carousel.api.internal.maglev.Backend.State;
+import carousel.api.internal.maglev.VirtualAddress.FlowKey;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;

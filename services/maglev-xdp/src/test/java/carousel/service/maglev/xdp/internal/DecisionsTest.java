@@ -3,11 +3,11 @@ package carousel.service.maglev.xdp.internal;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
-import carousel.api.maglev.Backend.Encapsulation;
-import carousel.api.maglev.Backend.State;
-import carousel.api.maglev.DropReason;
-import carousel.api.maglev.Verdict;
-import carousel.api.maglev.VirtualAddress.FlowKey;
+import carousel.api.internal.maglev.Backend.Encapsulation;
+import carousel.api.internal.maglev.Backend.State;
+import carousel.api.internal.maglev.DropReason;
+import carousel.api.internal.maglev.Verdict;
+import carousel.api.internal.maglev.VirtualAddress.FlowKey;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;

@@ -2,11 +2,11 @@ package carousel.service.maglev.xdp.internal;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import carousel.api.maglev.Backend.Encapsulation;
-import carousel.api.maglev.Backend.State;
-import carousel.api.maglev.VirtualAddress;
-import carousel.api.maglev.VirtualAddress.FlowKey;
-import carousel.service.maglev.internal.plane.MemoryPlane;
+import carousel.api.internal.maglev.Backend.Encapsulation;
+import carousel.api.internal.maglev.Backend.State;
+import carousel.api.internal.maglev.VirtualAddress;
+import carousel.api.internal.maglev.VirtualAddress.FlowKey;
+import carousel.service.maglev.internal.balancer.plane.MemoryPlane;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import org.junit.jupiter.api.BeforeEach;

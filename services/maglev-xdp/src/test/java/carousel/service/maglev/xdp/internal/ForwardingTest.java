@@ -2,8 +2,8 @@ package carousel.service.maglev.xdp.internal;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import carousel.api.maglev.Backend.Encapsulation;
-import carousel.api.maglev.Backend.State;
+import carousel.api.internal.maglev.Backend.Encapsulation;
+import carousel.api.internal.maglev.Backend.State;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.HexFormat;

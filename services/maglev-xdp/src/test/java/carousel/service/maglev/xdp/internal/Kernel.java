@@ -4,9 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.abort;
 
-import carousel.api.maglev.ForwardingState;
-import carousel.api.maglev.SharedFlows.Phase;
-import carousel.api.os.SystemCallException;
+import carousel.api.internal.maglev.ForwardingState;
+import carousel.api.internal.maglev.SharedFlows.Phase;
+import carousel.api.internal.os.SystemCallException;
 import carousel.itest.doubles.FakeNextHop;
 import com.sun.jna.Memory;
 import java.io.IOException;

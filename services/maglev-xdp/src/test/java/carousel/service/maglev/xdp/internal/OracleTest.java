@@ -4,15 +4,15 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import carousel.api.maglev.Affinity;
-import carousel.api.maglev.Backend.Encapsulation;
-import carousel.api.maglev.Backend.State;
-import carousel.api.maglev.DropReason;
-import carousel.api.maglev.ForwardingState;
-import carousel.api.maglev.Verdict;
-import carousel.api.maglev.VirtualAddress;
-import carousel.api.maglev.VirtualAddress.FlowKey;
-import carousel.service.maglev.internal.plane.MemoryPlane;
+import carousel.api.internal.maglev.Affinity;
+import carousel.api.internal.maglev.Backend.Encapsulation;
+import carousel.api.internal.maglev.Backend.State;
+import carousel.api.internal.maglev.DropReason;
+import carousel.api.internal.maglev.ForwardingState;
+import carousel.api.internal.maglev.Verdict;
+import carousel.api.internal.maglev.VirtualAddress;
+import carousel.api.internal.maglev.VirtualAddress.FlowKey;
+import carousel.service.maglev.internal.balancer.plane.MemoryPlane;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -195,7 +195,8 @@ class OracleTest {
                 true,
                 true,
                 VirtualAddress.Echo.FORWARD,
-                new Affinity(3600, prefixLength));
+                new Affinity(3600, prefixLength),
+                false);
     }
 
     private ForwardingState state() {

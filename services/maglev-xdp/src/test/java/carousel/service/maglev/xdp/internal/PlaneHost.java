@@ -1,12 +1,12 @@
 package carousel.service.maglev.xdp.internal;
 
-import carousel.api.maglev.Backend.Encapsulation;
-import carousel.api.maglev.Backend.State;
-import carousel.api.maglev.DataPlane;
-import carousel.api.maglev.ForwardingState;
-import carousel.api.maglev.PlaneStatus;
-import carousel.api.maglev.VirtualAddress.FlowKey;
-import carousel.service.maglev.internal.plane.TunPlane;
+import carousel.api.internal.maglev.Backend.Encapsulation;
+import carousel.api.internal.maglev.Backend.State;
+import carousel.api.internal.maglev.DataPlane;
+import carousel.api.internal.maglev.ForwardingState;
+import carousel.api.internal.maglev.PlaneStatus;
+import carousel.api.internal.maglev.VirtualAddress.FlowKey;
+import carousel.service.maglev.internal.balancer.plane.TunPlane;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;

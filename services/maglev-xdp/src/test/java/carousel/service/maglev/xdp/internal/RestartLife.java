@@ -1,8 +1,8 @@
 package carousel.service.maglev.xdp.internal;
 
-import carousel.api.maglev.Backend.Encapsulation;
-import carousel.api.maglev.Backend.State;
-import carousel.api.maglev.VirtualAddress.FlowKey;
+import carousel.api.internal.maglev.Backend.Encapsulation;
+import carousel.api.internal.maglev.Backend.State;
+import carousel.api.internal.maglev.VirtualAddress.FlowKey;
 import java.nio.file.Files;
 import java.util.List;
 

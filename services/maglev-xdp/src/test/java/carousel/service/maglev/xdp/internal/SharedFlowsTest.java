@@ -4,16 +4,16 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import carousel.api.maglev.Affinity;
-import carousel.api.maglev.Backend.Encapsulation;
-import carousel.api.maglev.Backend.State;
-import carousel.api.maglev.BackendId;
-import carousel.api.maglev.DropReason;
-import carousel.api.maglev.ForwardingState;
-import carousel.api.maglev.VirtualAddress;
-import carousel.api.maglev.VirtualAddress.Echo;
-import carousel.api.maglev.VirtualAddress.FlowKey;
-import carousel.service.maglev.internal.plane.MemoryPlane;
+import carousel.api.internal.maglev.Affinity;
+import carousel.api.internal.maglev.Backend.Encapsulation;
+import carousel.api.internal.maglev.Backend.State;
+import carousel.api.internal.maglev.BackendId;
+import carousel.api.internal.maglev.DropReason;
+import carousel.api.internal.maglev.ForwardingState;
+import carousel.api.internal.maglev.VirtualAddress;
+import carousel.api.internal.maglev.VirtualAddress.Echo;
+import carousel.api.internal.maglev.VirtualAddress.FlowKey;
+import carousel.service.maglev.internal.balancer.plane.MemoryPlane;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -164,7 +164,8 @@ class SharedFlowsTest {
                 true,
                 true,
                 Echo.FORWARD,
-                new Affinity(600, 24)));
+                new Affinity(600, 24),
+                false));
         install();
         inUserSpace(syn("10.9.1.5", 1));
         user.share(kernel.state.sharedFlows());

@@ -3,7 +3,7 @@ package carousel.service.maglev.xdp.internal;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
-import carousel.api.maglev.LookupTable;
+import carousel.api.internal.maglev.LookupTable;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.List;

@@ -1,16 +1,16 @@
 package carousel.service.maglev.xdp.internal;
 
-import carousel.api.maglev.Backend;
-import carousel.api.maglev.Backend.Encapsulation;
-import carousel.api.maglev.Backend.State;
-import carousel.api.maglev.ForwardingSettings;
-import carousel.api.maglev.ForwardingState;
-import carousel.api.maglev.HashKey;
-import carousel.api.maglev.LookupTable;
-import carousel.api.maglev.Pool;
-import carousel.api.maglev.VirtualAddress;
-import carousel.api.maglev.VirtualAddress.Echo;
-import carousel.api.maglev.VirtualAddress.FlowKey;
+import carousel.api.internal.maglev.Backend;
+import carousel.api.internal.maglev.Backend.Encapsulation;
+import carousel.api.internal.maglev.Backend.State;
+import carousel.api.internal.maglev.ForwardingSettings;
+import carousel.api.internal.maglev.ForwardingState;
+import carousel.api.internal.maglev.HashKey;
+import carousel.api.internal.maglev.LookupTable;
+import carousel.api.internal.maglev.Pool;
+import carousel.api.internal.maglev.VirtualAddress;
+import carousel.api.internal.maglev.VirtualAddress.Echo;
+import carousel.api.internal.maglev.VirtualAddress.FlowKey;
 import java.net.Inet4Address;
 import java.net.Inet6Address;
 import java.net.InetSocketAddress;
@@ -51,7 +51,7 @@ final class States {
 
     States address(String name, String address, int protocol, int port, String pool, FlowKey key) {
         return address(new VirtualAddress(
-                name, Packets.address(address), protocol, port, pool, key, true, true, Echo.FORWARD));
+                name, Packets.address(address), protocol, port, pool, key, true, true, Echo.FORWARD, null, false));
     }
 
     States address(VirtualAddress address) {

@@ -3,7 +3,7 @@ package carousel.service.maglev.xdp.internal;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
-import carousel.api.maglev.Verdict;
+import carousel.api.internal.maglev.Verdict;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

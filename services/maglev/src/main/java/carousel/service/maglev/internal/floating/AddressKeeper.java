@@ -1,18 +1,17 @@
 package carousel.service.maglev.internal.floating;
 
 import carousel.api.cmap.Icmap;
-import carousel.api.node.NodeNames;
+import carousel.api.internal.NodeNames;
 import carousel.api.process.DaemonThreads;
 import carousel.api.totem.Lease;
-import carousel.service.maglev.internal.config.FloatingSettings;
+import carousel.service.maglev.internal.common.config.FloatingSettings;
+import carousel.service.maglev.internal.common.reconcile.AddressReadiness;
+import carousel.service.maglev.internal.common.reconcile.AddressReadiness.Status;
+import carousel.service.maglev.internal.common.reconcile.Problem;
+import carousel.service.maglev.internal.common.reconcile.ReconcileStep;
 import carousel.service.maglev.internal.floating.NotifyCommands.Standing;
 import carousel.service.maglev.internal.floating.NotifyCommands.State;
 import carousel.service.maglev.internal.floating.OwnerRequirements.Verdict;
-import carousel.service.maglev.internal.plane.FloatingNetwork;
-import carousel.service.maglev.internal.reconcile.AddressReadiness;
-import carousel.service.maglev.internal.reconcile.AddressReadiness.Status;
-import carousel.service.maglev.internal.reconcile.Problem;
-import carousel.service.maglev.internal.reconcile.ReconcileStep;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -66,7 +65,8 @@ public final class AddressKeeper implements ReconcileStep, FloatingHost {
     private final Consumer<Ability> abilityChanged;
     private final Runnable problemsChanged;
     private final Semaphore wakeups = new Semaphore(0);
-    private final FloatingPass.Memory memory = new FloatingPass.Memory();
+    private final RestGuard restGuard = new RestGuard(wakeups::release);
+    private final FloatingPass.Memory memory = new FloatingPass.Memory(restGuard);
     private final NotifyCommands commands;
     private final SpareChecks spareChecks;
     private final AtomicLong passCount = new AtomicLong();
@@ -88,16 +88,25 @@ public final class AddressKeeper implements ReconcileStep, FloatingHost {
     private volatile Runnable takeoverListener = () -> {};
     private volatile Runnable changeListener = () -> {};
 
+    /** Null before the first pass, and after a failed one. Confined to the keeper's thread. */
+    private @Nullable FloatingNetwork openNetwork;
+
     /** The sets of the last pass. Confined to the keeper's thread. */
     private Set<String> owned = Set.of();
 
     /** Whether an address of the last pass needs polls between the passes. Confined to the keeper's thread. */
     private boolean needsPolls;
 
+    /** Null unless the last pass has found everything in order. Confined to the keeper's thread. */
+    private @Nullable Rest rest;
+
+    /** Whether an address of the last pass follows an application. Confined to the keeper's thread. */
+    private boolean followsApplication;
+
     /** The quorum of the last pass. Confined to the keeper's thread. */
     private boolean hadQuorum;
 
-    /** When the last pass began. Confined to the keeper's thread. */
+    /** When the last pass or step of a rest began. Confined to the keeper's thread. */
     private long passedNanos = System.nanoTime();
 
     /**
@@ -126,6 +135,7 @@ public final class AddressKeeper implements ReconcileStep, FloatingHost {
     /** Takes the notify commands from the keys of this node's corosync.conf. */
     public void setCommands(Map<String, String> fileKeys) {
         commands.configure(fileKeys);
+        wakeups.release();
     }
 
     /** Sets an action that runs on the keeper's thread before the node serves a set that it has won. */
@@ -141,6 +151,7 @@ public final class AddressKeeper implements ReconcileStep, FloatingHost {
     /** Sets the map in which the node publishes the addresses that it serves. */
     public void bindMap(Icmap map) {
         servedKeys.bind(map);
+        wakeups.release();
     }
 
     @Override
@@ -192,24 +203,49 @@ public final class AddressKeeper implements ReconcileStep, FloatingHost {
     }
 
     private void run() {
-        PassTimer timer = new PassTimer(wakeups, System::nanoTime, isQuorate, requirements);
+        PassTimer timer = new PassTimer(wakeups, System::nanoTime, isQuorate, memory::isAnswered, requirements);
         try {
+            boolean isWoken = true;
             while (!isStopped) {
-                wakeups.drainPermits();
+                isWoken |= wakeups.drainPermits() > 0;
                 boolean wasQuorate = isQuorate.getAsBoolean();
-                long passMillis = pass(wasQuorate);
+                boolean wasResting = rest != null;
+                Rest current = isWoken ? null : rest;
+                long passMillis = current != null && keep(current, wasQuorate)
+                        ? current.intervalMillis(passedNanos)
+                        : pass(wasQuorate);
                 passCount.incrementAndGet();
                 long intervalMillis =
                         Math.max(MIN_INTERVAL_MILLIS, memory.leases.millisUntilRenewal(System.nanoTime(), passMillis));
                 if (!isStopped) {
                     long intervalNanos = TimeUnit.MILLISECONDS.toNanos(intervalMillis);
-                    timer.await(wasQuorate ? limitedToLease(intervalNanos) : intervalNanos, needsPolls, wasQuorate);
+                    isWoken = !timer.await(
+                            wasQuorate ? limitedToLease(intervalNanos) : intervalNanos,
+                            wasResting || rest != null,
+                            needsPolls,
+                            wasQuorate);
                 }
             }
         } catch (InterruptedException e) {
             LOG.debug("The service is stopping", e);
         }
         pass(isQuorate.getAsBoolean());
+        closeNetwork();
+    }
+
+    private FloatingNetwork currentNetwork() throws IOException {
+        if (openNetwork == null) {
+            openNetwork = FloatingNetwork.open();
+        }
+        openNetwork.refresh(System.nanoTime());
+        return openNetwork;
+    }
+
+    private void closeNetwork() {
+        if (openNetwork != null) {
+            openNetwork.close();
+            openNetwork = null;
+        }
     }
 
     /** The end of the lease ends the quorum and the singletons without an event, so a pass must follow it. */
@@ -220,8 +256,39 @@ public final class AddressKeeper implements ReconcileStep, FloatingHost {
         return current.isRequired() && !owned.isEmpty() ? Math.min(intervalNanos, leftNanos) : intervalNanos;
     }
 
+    /** Continues a rest, and returns false if a pass is needed. A pass must judge a pause of this thread or the loop. */
+    private boolean keep(Rest current, boolean hasQuorum) {
+        long nowNanos = System.nanoTime();
+        long silentNanos = Math.max(nowNanos - passedNanos, owned.isEmpty() ? 0 : nowNanos - assignedNanos);
+        if (hasQuorum != hadQuorum
+                || silentNanos >= MIN_ASSIGNMENT_NANOS
+                || !current.assignment().equals(assignment)) {
+            return false;
+        }
+        try {
+            if (!current.keep(floating -> lifetime(floating, current.assignment()), nowNanos)) {
+                return false;
+            }
+        } catch (IOException | RuntimeException e) {
+            LOG.debug("A rest has failed, so a pass follows", e);
+            return false;
+        }
+        passedNanos = nowNanos;
+        updateApplications(false);
+        return true;
+    }
+
+    private void updateApplications(boolean hasQuorumChanged) {
+        if (needsPolls || (followsApplication && hasQuorumChanged)) {
+            requirements.poll();
+        } else if (followsApplication) {
+            requirements.refresh(System.nanoTime());
+        }
+    }
+
     /** Runs a pass, and returns the milliseconds until the next one is needed. */
     private long pass(boolean hasQuorum) {
+        rest = null;
         AddressReadiness now = readiness;
         if (now == null) {
             return IDLE_INTERVAL_MILLIS;
@@ -236,16 +303,12 @@ public final class AddressKeeper implements ReconcileStep, FloatingHost {
         needsPolls = hasApplication(wanted.stream()
                 .filter(floating -> !requirements.isSingleton(floating.application()))
                 .toList());
-        if (hasApplication(wanted)) {
-            if (needsPolls || hasQuorum != hadQuorum) {
-                requirements.poll();
-            } else {
-                requirements.refresh(System.nanoTime());
-            }
-        }
+        followsApplication = hasApplication(wanted);
+        updateApplications(hasQuorum != hadQuorum);
         hadQuorum = hasQuorum;
         Assignment valid = validAssignment(wanted, hasQuorum);
-        try (FloatingNetwork network = FloatingNetwork.open()) {
+        try {
+            FloatingNetwork network = currentNetwork();
             FloatingPass pass = new FloatingPass(nodeId, names, memory, network, now, valid);
             if (!owned.containsAll(valid.owned())) {
                 takeoverListener.run();
@@ -273,13 +336,18 @@ public final class AddressKeeper implements ReconcileStep, FloatingHost {
                     .map(FloatingSettings::name)
                     .collect(Collectors.toSet())));
             publish(pass.ability(), all);
+            boolean isResting = restGuard.endPass(pass.mayRest());
+            memory.leases.setResting(isResting);
             if (pass.isUrgent()) {
                 return URGENT_INTERVAL_MILLIS;
             }
             if (pass.isBusy()) {
                 return BUSY_INTERVAL_MILLIS;
             }
-            return pass.isProbingNodes() && !obtainable.isEmpty() ? PROBING_INTERVAL_MILLIS : IDLE_INTERVAL_MILLIS;
+            long regularMillis =
+                    pass.isProbingNodes() && !obtainable.isEmpty() ? PROBING_INTERVAL_MILLIS : IDLE_INTERVAL_MILLIS;
+            rest = isResting ? pass.rest(regularMillis) : null;
+            return rest == null ? regularMillis : rest.intervalMillis(passedNanos);
         } catch (IOException | RuntimeException | LinkageError e) {
             LOG.debug("A pass over the floating addresses has failed", e);
             memory.reset();
@@ -341,7 +409,9 @@ public final class AddressKeeper implements ReconcileStep, FloatingHost {
     /** Removes the addresses after a failed pass, because the next owner waits until they have gone. */
     private void removeAddresses() {
         memory.leases.retain(Set.of());
+        closeNetwork();
         try (FloatingNetwork network = FloatingNetwork.open()) {
+            network.refresh(System.nanoTime());
             for (FloatingNetwork.Lease address : network.leases()) {
                 network.end(address);
             }

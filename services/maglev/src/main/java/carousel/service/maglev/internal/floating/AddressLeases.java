@@ -1,9 +1,8 @@
 package carousel.service.maglev.internal.floating;
 
-import carousel.api.config.AddressText;
-import carousel.service.maglev.internal.plane.FloatingNetwork;
-import carousel.service.maglev.internal.plane.FloatingNetwork.Lease;
-import carousel.service.maglev.internal.reconcile.Problem;
+import carousel.api.internal.config.AddressText;
+import carousel.service.maglev.internal.common.reconcile.Problem;
+import carousel.service.maglev.internal.floating.FloatingNetwork.Lease;
 import java.net.InetAddress;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -28,6 +27,9 @@ final class AddressLeases {
     /** A pass this long before a renewal is due makes it, which saves a pass and keeps the renewals together. */
     private static final long EARLY_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
+    /** The same at rest, where the renewal would otherwise need a pass between two rounds of probes. */
+    private static final long EARLY_AT_REST_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+
     private static final int MAX_NAMED_ADDRESSES = 3;
 
     private record Renewal(Lifetime lifetime, long nanos) {
@@ -45,6 +47,11 @@ final class AddressLeases {
     private final Map<Lease, Renewal> renewals = new LinkedHashMap<>();
     private final Map<InetAddress, Loss> losses = new LinkedHashMap<>();
     private boolean isPermitted;
+    private boolean isResting;
+
+    void setResting(boolean isNowResting) {
+        isResting = isNowResting;
+    }
 
     /** Returns the kernel's error if it lets this process add no address, so that a spare knows before a takeover. */
     Optional<String> denial(FloatingNetwork network) {
@@ -75,7 +82,9 @@ final class AddressLeases {
     /** Returns whether an address must be added or renewed now. */
     boolean isDue(Lease lease, Lifetime wanted, long nowNanos) {
         Renewal last = renewals.get(lease);
-        if (last == null || last.nanosUntilNext(nowNanos) <= EARLY_NANOS) {
+        long halfNanos = TimeUnit.MILLISECONDS.toNanos(wanted.renewalMillis()) / 2;
+        long earlyNanos = isResting ? Math.min(EARLY_AT_REST_NANOS, halfNanos) : EARLY_NANOS;
+        if (last == null || last.nanosUntilNext(nowNanos) <= earlyNanos) {
             return true;
         }
         // The seconds of a singleton's address vary with the rest of the lease, which is no reason for a renewal.
@@ -97,9 +106,11 @@ final class AddressLeases {
 
     /** Returns the milliseconds until the next renewal, or {@code limitMillis} if that is less. */
     long millisUntilRenewal(long nowNanos, long limitMillis) {
-        return renewals.values().stream()
-                .mapToLong(renewal -> Math.max(0, TimeUnit.NANOSECONDS.toMillis(renewal.nanosUntilNext(nowNanos))))
-                .reduce(limitMillis, Math::min);
+        long millis = limitMillis;
+        for (Renewal renewal : renewals.values()) {
+            millis = Math.min(millis, Math.max(0, TimeUnit.NANOSECONDS.toMillis(renewal.nanosUntilNext(nowNanos))));
+        }
+        return millis;
     }
 
     /** Returns the recent losses of the addresses that this node has restored. Any other loss has led to a failover. */

@@ -1,10 +1,10 @@
 package carousel.service.maglev.internal.floating;
 
+import carousel.service.maglev.internal.common.host.ProbeTag;
 import carousel.service.maglev.internal.floating.FloatingHost.Peers;
 import carousel.service.maglev.internal.floating.ProbeBudget.Offer;
 import carousel.service.maglev.internal.floating.ProbeBudget.Pace;
 import carousel.service.maglev.internal.floating.ProbeBudget.Purpose;
-import carousel.service.maglev.internal.host.ProbeTag;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -45,8 +45,8 @@ final class AddressProbes {
 
     private AddressProbes() {}
 
-    /** Offers the probes to the budget. */
-    static void offer(Ownership ownership, List<Target> targets, Peers peers, ProbeBudget budget, long nowNanos) {
+    /** Offers the probes to the budget, and returns the nanoseconds until the next routine probe is due. */
+    static long offer(Ownership ownership, List<Target> targets, Peers peers, ProbeBudget budget, long nowNanos) {
         Map<Group, List<Target>> groups = new LinkedHashMap<>();
         for (Target target : targets) {
             AddressWatch watch = target.watch();
@@ -61,14 +61,21 @@ final class AddressProbes {
                                 .add(target));
             }
         }
-        groups.forEach((group, members) -> {
+        long nextNanos = Long.MAX_VALUE;
+        for (Map.Entry<Group, List<Target>> group : groups.entrySet()) {
+            List<Target> members = group.getValue();
             members.sort(Comparator.comparingLong(target -> target.watch().idleNanos(nowNanos)));
-            if (members.get(0).watch().idleNanos(nowNanos) >= intervalNanos(group.reason(), members, peers)) {
+            long intervalNanos = intervalNanos(group.getKey().reason(), members, peers);
+            long idleNanos = members.get(0).watch().idleNanos(nowNanos);
+            if (idleNanos >= intervalNanos) {
                 Target next = members.get(members.size() - 1);
                 Purpose purpose = next.watch().isServed() ? Purpose.CONFLICT : Purpose.TAKEOVER;
                 offer(ownership, next, Pace.ROUTINE, purpose, budget, nowNanos);
+                idleNanos = 0;
             }
-        });
+            nextNanos = Math.min(nextNanos, intervalNanos - idleNanos);
+        }
+        return nextNanos;
     }
 
     private static Optional<Reason> reason(Ownership ownership, Target target) {

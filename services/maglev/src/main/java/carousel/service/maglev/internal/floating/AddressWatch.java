@@ -1,6 +1,6 @@
 package carousel.service.maglev.internal.floating;
 
-import carousel.service.maglev.internal.host.ProbeTag;
+import carousel.service.maglev.internal.common.host.ProbeTag;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -58,6 +58,9 @@ final class AddressWatch {
 
     final AnnouncementSchedule announcements = new AnnouncementSchedule();
 
+    /** Accepts the MAC addresses of this host and of the ring's owner, as of the last {@link #update}. */
+    private LongPredicate isExpected = _ -> false;
+
     private boolean isAnsweredByKernel = true;
     private boolean isServed;
     private int firstProbes;
@@ -111,6 +114,7 @@ final class AddressWatch {
      * @param isSettled whether this node knows the owners; until then, any host may be the rightful one
      */
     synchronized boolean update(LongPredicate isOwn, LongPredicate isOwner, boolean isSettled, long nowNanos) {
+        isExpected = isOwn.or(isOwner);
         claims.keySet().removeIf(isOwn::test);
         contenders
                 .entrySet()
@@ -134,6 +138,20 @@ final class AddressWatch {
         isCleared |= isExamined && !wasClaimed;
         isLasting = wasClaimed && (isLasting || nowNanos - unclaimedNanos >= LASTING_NANOS);
         return hasEnded;
+    }
+
+    /** Returns whether a frame from a host about this address is normal, so that it needs no early pass. */
+    synchronized boolean expects(long mac) {
+        return isExpected.test(mac);
+    }
+
+    /**
+     * Forgets the claims of expected hosts, as {@link #update} does, and returns whether no other remains. An old claim
+     * of the owner would delay a takeover.
+     */
+    synchronized boolean forgetExpectedClaims() {
+        claims.keySet().removeIf(isExpected::test);
+        return claims.isEmpty();
     }
 
     private boolean hasTimedOut(long nowNanos) {

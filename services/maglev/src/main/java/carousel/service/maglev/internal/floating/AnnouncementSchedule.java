@@ -1,6 +1,6 @@
 package carousel.service.maglev.internal.floating;
 
-import carousel.service.maglev.internal.config.FloatingSettings.Announcements;
+import carousel.service.maglev.internal.common.config.FloatingSettings.Announcements;
 import java.util.concurrent.TimeUnit;
 
 /** Decides when the owner announces one floating address. Not thread-safe. */
@@ -56,6 +56,15 @@ final class AnnouncementSchedule {
             refreshFramesLeft = settings.refreshRepeat();
         }
         return refreshFramesLeft;
+    }
+
+    /** Returns the time until a delayed or periodic announcement is due, if there is no conflict. */
+    long nanosUntilNext(Announcements settings, long nowNanos) {
+        long delayedNanos = TimeUnit.MILLISECONDS.toNanos(settings.delayMillis()) - (nowNanos - firstAnnouncedNanos);
+        long refreshNanos = TimeUnit.MILLISECONDS.toNanos(settings.refreshMillis()) - idleNanos(nowNanos);
+        return Math.min(
+                awaitsDelayedAnnouncement ? delayedNanos : Long.MAX_VALUE,
+                settings.refreshMillis() > 0 ? refreshNanos : Long.MAX_VALUE);
     }
 
     /** Counts one frame of a periodic announcement as sent. */

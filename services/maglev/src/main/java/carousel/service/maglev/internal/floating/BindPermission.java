@@ -1,12 +1,11 @@
 package carousel.service.maglev.internal.floating;
 
-import carousel.api.diagnosis.Problem.Severity;
-import carousel.service.maglev.internal.config.FloatingSettings;
-import carousel.service.maglev.internal.config.MaglevValidator;
-import carousel.service.maglev.internal.plane.NonlocalBind;
-import carousel.service.maglev.internal.reconcile.AddressReadiness;
-import carousel.service.maglev.internal.reconcile.Problem;
-import carousel.service.maglev.internal.reconcile.ReconcileStep;
+import carousel.api.internal.diagnosis.Problem.Severity;
+import carousel.service.maglev.internal.common.config.FloatingSettings;
+import carousel.service.maglev.internal.common.config.MaglevValidator;
+import carousel.service.maglev.internal.common.reconcile.AddressReadiness;
+import carousel.service.maglev.internal.common.reconcile.Problem;
+import carousel.service.maglev.internal.common.reconcile.ReconcileStep;
 import java.net.InetAddress;
 import java.nio.file.Path;
 import java.util.List;

@@ -1,31 +1,32 @@
 package carousel.service.maglev.internal.floating;
 
-import carousel.api.config.AddressText;
 import carousel.api.cpg.GroupMember;
 import carousel.api.internal.ServiceId;
 import carousel.api.internal.ServiceOffer;
+import carousel.api.internal.config.AddressText;
+import carousel.api.internal.maglev.BalancerStatus.Role;
 import carousel.api.loop.EventLoop;
 import carousel.api.loop.LoopTimer;
-import carousel.service.maglev.internal.agreement.BalancerMessages.Claimed;
-import carousel.service.maglev.internal.agreement.BalancerMessages.ElectionMessage;
-import carousel.service.maglev.internal.agreement.LinkReport;
-import carousel.service.maglev.internal.agreement.OwnerCandidacy;
-import carousel.service.maglev.internal.agreement.OwnerCandidacy.Bid;
-import carousel.service.maglev.internal.agreement.OwnerCandidacy.Tenure;
-import carousel.service.maglev.internal.config.FloatingSettings;
+import carousel.service.maglev.internal.common.agreement.BalancerMessages.Claimed;
+import carousel.service.maglev.internal.common.agreement.BalancerMessages.ElectionMessage;
+import carousel.service.maglev.internal.common.agreement.LinkReport;
+import carousel.service.maglev.internal.common.agreement.OwnerCandidacy;
+import carousel.service.maglev.internal.common.agreement.OwnerCandidacy.Bid;
+import carousel.service.maglev.internal.common.agreement.OwnerCandidacy.Tenure;
+import carousel.service.maglev.internal.common.config.FloatingSettings;
+import carousel.service.maglev.internal.common.reconcile.AddressReadiness.Level;
 import carousel.service.maglev.internal.floating.FloatingHost.Ability;
 import carousel.service.maglev.internal.floating.FloatingHost.Abstention;
 import carousel.service.maglev.internal.floating.FloatingHost.Assignment;
 import carousel.service.maglev.internal.floating.FloatingHost.Fitness;
 import carousel.service.maglev.internal.floating.FloatingHost.Peers;
-import carousel.service.maglev.internal.floating.FloatingStatus.Role;
-import carousel.service.maglev.internal.reconcile.AddressReadiness.Level;
 import java.net.InetAddress;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
@@ -41,7 +42,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Represents this node in the {@link OwnerElection}: sends its candidacy, and passes the result to the {@link
- * FloatingHost}. It sends nothing while no floating address is configured. Use only on the event loop.
+ * FloatingHost}. It sends nothing while no floating address is configured. It decides again after each event, and
+ * by a timer only while a decision depends on the time. Use only on the event loop.
  */
 public final class Elector {
     private static final Logger LOG = LoggerFactory.getLogger("MAGLEV");
@@ -63,6 +65,7 @@ public final class Elector {
     private final Incumbents incumbents = new Incumbents();
     private final Reachability reachability;
     private final LoopTimer refreshTimer;
+    private final LoopTimer repeatTimer;
     private final LoopTimer exchangeTimeout;
 
     /** By name, since when this node has been able to serve without interruption. */
@@ -100,6 +103,7 @@ public final class Elector {
         this.host = host;
         reachability = new Reachability(nodeId);
         refreshTimer = loop.newTimer(this::refresh);
+        repeatTimer = loop.newTimer(this::repeatAssignment);
         exchangeTimeout = loop.newTimer(this::endExchange);
     }
 
@@ -202,9 +206,6 @@ public final class Elector {
         boolean hasQuorum = isQuorate.getAsBoolean();
         long now = loop.nanoTime();
         reachability.update(settings, ability.links(), now);
-        if (!settings.isEmpty()) {
-            refreshTimer.start(reachability.nanosUntilVerdict(now).orElse(REFRESH_NANOS));
-        }
         assignment = assign(hasQuorum);
         host.assign(assignment);
         SortedMap<String, Bid> bids = new TreeMap<>();
@@ -212,6 +213,13 @@ public final class Elector {
             bids.put(floating.name(), bid(floating, mayOwn(floating, hasQuorum)));
             logOwner(floating, mayOwn(floating, hasQuorum));
         }
+        Optional<Long> verdictNanos = reachability.nanosUntilVerdict(now);
+        if (verdictNanos.isPresent() || dependsOnTime(hasQuorum, bids, now)) {
+            refreshTimer.start(verdictNanos.orElse(REFRESH_NANOS));
+        } else {
+            refreshTimer.cancel();
+        }
+        scheduleRepetition();
         OwnerCandidacy candidacy = new OwnerCandidacy(election.view(), false, bids, ability.presence());
         if (memberIds.isEmpty() || (sent == null && bids.isEmpty())) {
             return;
@@ -223,6 +231,37 @@ public final class Elector {
         if (!candidacy.equals(sent)) {
             sent = candidacy;
             group.accept(candidacy);
+        }
+    }
+
+    /** Returns whether a later refresh may decide differently without an event. A renewed lease may cause none. */
+    private boolean dependsOnTime(boolean hasQuorum, Map<String, Bid> bids, long now) {
+        boolean awaitsPreemption = settings.stream()
+                .filter(floating -> floating.preemption().appliesTo(nodeId))
+                .map(FloatingSettings::name)
+                .anyMatch(name -> eligibleSinceNanos.containsKey(name)
+                        && !Objects.requireNonNull(bids.get(name)).mayPreempt());
+        return !settings.isEmpty()
+                && (!hasQuorum
+                        || awaitsPreemption
+                        || incumbents.awaitsRelease()
+                        || now - changedNanos < MAX_PENDING_NANOS);
+    }
+
+    /** The timer is due at a whole second, like that of the balancer, so that both share a wake-up. */
+    private void scheduleRepetition() {
+        if (!assignment.owned().isEmpty() && !repeatTimer.isRunning()) {
+            repeatTimer.start(REFRESH_NANOS - Math.floorMod(loop.nanoTime(), REFRESH_NANOS));
+        }
+    }
+
+    /** Shows the host of an owner that the event loop runs. A suspend of the host ends the quorum without an event. */
+    private void repeatAssignment() {
+        if (isQuorate.getAsBoolean()) {
+            host.assign(assignment);
+            scheduleRepetition();
+        } else {
+            refresh();
         }
     }
 
@@ -490,6 +529,7 @@ public final class Elector {
     public Optional<ElectionMessage> stop() {
         isStopped = true;
         refreshTimer.cancel();
+        repeatTimer.cancel();
         exchangeTimeout.cancel();
         host.assign(Assignment.NONE);
         return Optional.ofNullable(sent)

@@ -1,9 +1,9 @@
 package carousel.service.maglev.internal.floating;
 
-import carousel.api.node.NodeNames;
-import carousel.service.maglev.internal.agreement.LinkReport;
-import carousel.service.maglev.internal.agreement.OwnerCandidacy.Presence;
-import carousel.service.maglev.internal.reconcile.AddressReadiness.Level;
+import carousel.api.internal.NodeNames;
+import carousel.service.maglev.internal.common.agreement.LinkReport;
+import carousel.service.maglev.internal.common.agreement.OwnerCandidacy.Presence;
+import carousel.service.maglev.internal.common.reconcile.AddressReadiness.Level;
 import java.net.InetAddress;
 import java.util.Map;
 import java.util.Set;
@@ -11,7 +11,6 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /** The part of a node that serves the floating addresses that the node has won. */
-@FunctionalInterface
 public interface FloatingHost {
     /**
      * The result of the election for this node.
@@ -117,18 +116,14 @@ public interface FloatingHost {
     }
 
     /**
-     * Replaces the assignment, without blocking. The caller must repeat the call every second, because the host
+     * Replaces the assignment, without blocking. An owner must repeat the call every second, because the host
      * releases the addresses that another node can take if the event loop hangs.
      */
     void assign(Assignment assignment);
 
-    /** Returns how many passes over the addresses have ended, without blocking. A pass ends about every second. */
-    default long passCount() {
-        return 0;
-    }
+    /** Returns how many passes and steps of a {@link Rest} have ended, without blocking. It rises at least every 2 s. */
+    long passCount();
 
     /** Returns the names for messages, without blocking. */
-    default NodeNames nodeNames() {
-        return NodeNames.NONE;
-    }
+    NodeNames nodeNames();
 }

@@ -1,17 +1,23 @@
 package carousel.service.maglev.internal.floating;
 
-import carousel.api.config.AddressText;
-import carousel.api.node.NodeNames;
-import carousel.service.maglev.internal.agreement.LinkReport;
-import carousel.service.maglev.internal.agreement.OwnerCandidacy.Presence;
-import carousel.service.maglev.internal.config.FloatingSettings;
-import carousel.service.maglev.internal.config.FloatingSettings.Address;
-import carousel.service.maglev.internal.config.LinkLocalIds;
+import carousel.api.internal.NodeNames;
+import carousel.api.internal.config.AddressText;
+import carousel.service.maglev.internal.common.agreement.LinkReport;
+import carousel.service.maglev.internal.common.agreement.OwnerCandidacy.Presence;
+import carousel.service.maglev.internal.common.config.FloatingSettings;
+import carousel.service.maglev.internal.common.config.FloatingSettings.Address;
+import carousel.service.maglev.internal.common.config.LinkLocalIds;
+import carousel.service.maglev.internal.common.reconcile.AddressReadiness;
+import carousel.service.maglev.internal.common.reconcile.AddressReadiness.Level;
+import carousel.service.maglev.internal.common.reconcile.AddressReadiness.Status;
+import carousel.service.maglev.internal.common.reconcile.Problem;
 import carousel.service.maglev.internal.floating.AddressProbes.Target;
 import carousel.service.maglev.internal.floating.FloatingHost.Ability;
 import carousel.service.maglev.internal.floating.FloatingHost.Abstention;
 import carousel.service.maglev.internal.floating.FloatingHost.Assignment;
 import carousel.service.maglev.internal.floating.FloatingHost.Fitness;
+import carousel.service.maglev.internal.floating.FloatingNetwork.Lease;
+import carousel.service.maglev.internal.floating.FloatingNetwork.Place;
 import carousel.service.maglev.internal.floating.NotifyCommands.Standing;
 import carousel.service.maglev.internal.floating.NotifyCommands.State;
 import carousel.service.maglev.internal.floating.OwnerRequirements.Verdict;
@@ -21,13 +27,6 @@ import carousel.service.maglev.internal.floating.Ownership.Decision;
 import carousel.service.maglev.internal.floating.ProbeBudget.Offer;
 import carousel.service.maglev.internal.floating.ProbeBudget.Pace;
 import carousel.service.maglev.internal.floating.ProbeBudget.Purpose;
-import carousel.service.maglev.internal.plane.FloatingNetwork;
-import carousel.service.maglev.internal.plane.FloatingNetwork.Lease;
-import carousel.service.maglev.internal.plane.FloatingNetwork.Place;
-import carousel.service.maglev.internal.reconcile.AddressReadiness;
-import carousel.service.maglev.internal.reconcile.AddressReadiness.Level;
-import carousel.service.maglev.internal.reconcile.AddressReadiness.Status;
-import carousel.service.maglev.internal.reconcile.Problem;
 import java.io.IOException;
 import java.net.Inet6Address;
 import java.net.InetAddress;
@@ -56,6 +55,9 @@ final class FloatingPass {
     /** How long a node stays out of the election after the kernel has rejected its address. */
     private static final long REJECTION_NANOS = TimeUnit.SECONDS.toNanos(10);
 
+    /** The longest {@link Rest}. It exceeds the interval of the reconcile loop, whose passes end a rest anyway. */
+    private static final long MAX_REST_NANOS = TimeUnit.SECONDS.toNanos(6);
+
     /** What the passes remember about one address. */
     private static final class Slot {
         /** Where this node serves the address; null if it does not. */
@@ -78,9 +80,30 @@ final class FloatingPass {
         /** By name, the stand-ins for the sections without an address. */
         private final Map<String, AddressWatch> standIns = new HashMap<>();
 
-        private final ProbeBudget budget = new ProbeBudget();
-        private final NeighbourPorts ports = new NeighbourPorts(watches);
+        final ProbeBudget budget = new ProbeBudget();
+        private final NeighbourPorts ports;
         final AddressLeases leases = new AddressLeases();
+
+        Memory(RestGuard rest) {
+            ports = new NeighbourPorts(watches, rest);
+        }
+
+        /** Returns whether the other nodes have responded to the last probes. */
+        boolean isAnswered() {
+            ports.drain(); // a response that the port's thread has yet to read would cost another wake-up
+            return ports.isAnswered();
+        }
+
+        /** Returns whether all probes have had a response, and no unexpected host has claimed an address. */
+        boolean isUndisturbed() {
+            boolean isAnswered = isAnswered();
+            for (AddressWatch watch : watches.values()) {
+                if (!watch.forgetExpectedClaims()) {
+                    return false;
+                }
+            }
+            return isAnswered;
+        }
 
         /** Returns whether a node outside this ring would take the addresses of a section. */
         boolean hasContender(String name, long nowNanos) {
@@ -109,7 +132,7 @@ final class FloatingPass {
     private final Set<Long> ownMacs;
     private final Set<InetAddress> seen = new HashSet<>();
     private final Set<InetAddress> served = new HashSet<>();
-    private final Set<Lease> leases = new HashSet<>();
+    private final Map<Lease, FloatingSettings> leases = new HashMap<>();
     private final Map<InetAddress, String> obstacles = new HashMap<>();
     private final Map<String, Standing> standings = new HashMap<>();
     private final Map<String, List<InetAddress>> servedByName = new HashMap<>();
@@ -119,6 +142,10 @@ final class FloatingPass {
     private final List<Problem> problems = new ArrayList<>();
     private boolean isUrgent;
     private boolean isBusy;
+    private boolean hasSentAll;
+
+    /** The time until a probe for an address or an announcement needs the next pass. */
+    private long restNanos = MAX_REST_NANOS;
 
     FloatingPass(
             int nodeId,
@@ -167,7 +194,8 @@ final class FloatingPass {
         }
         if (floating.isProbed()) {
             List<Target> targets = sites.stream().map(this::target).toList();
-            AddressProbes.offer(ownership, targets, assignment.peers(), memory.budget, nowNanos);
+            restNanos = Math.min(
+                    restNanos, AddressProbes.offer(ownership, targets, assignment.peers(), memory.budget, nowNanos));
             isUrgent |= ownership.isTaking();
         }
         isBusy |= decision.isWaiting()
@@ -281,7 +309,7 @@ final class FloatingPass {
             return true;
         }
         try {
-            serve(site, lifetime);
+            serve(floating, site, lifetime);
         } catch (IOException e) {
             watch.setServed(false);
             block(site.address(), String.valueOf(e.getMessage()));
@@ -322,6 +350,7 @@ final class FloatingPass {
             memory.budget.offer(site.place().index(), refresh);
         }
         isBusy |= schedule.isAnnouncing();
+        restNanos = Math.min(restNanos, schedule.nanosUntilNext(settings, nowNanos));
     }
 
     /** Sends a frame, and returns whether that has succeeded. */
@@ -373,7 +402,7 @@ final class FloatingPass {
         return denial.isPresent() ? Condition.BROKEN : Condition.READY;
     }
 
-    private void serve(Site site, Lifetime lifetime) throws IOException {
+    private void serve(FloatingSettings floating, Site site, Lifetime lifetime) throws IOException {
         Address address = site.address();
         Place place = site.place();
         InetAddress ip = address.address();
@@ -388,7 +417,9 @@ final class FloatingPass {
             memory.ports.answerFor(place, ip);
         }
         if (isLeased(address)) {
-            lease(network.leaseFor(ip, address.prefixLength(), place), place, slot, lifetime);
+            Lease lease = network.leaseFor(ip, address.prefixLength(), place);
+            lease(lease, place, slot, lifetime);
+            leases.put(lease, floating);
         }
         if (isNew) {
             LOG.info("Serving the floating address {} on {}.", AddressText.of(ip), place.name());
@@ -415,7 +446,6 @@ final class FloatingPass {
                 throw new IOException(slot.leaseError, e);
             }
         }
-        leases.add(lease);
     }
 
     /** Releases every address that no {@link #visit} has served. */
@@ -432,15 +462,15 @@ final class FloatingPass {
         memory.standIns.keySet().retainAll(fitness.keySet());
         attempt(() -> survey.offerProbes(nodeId, seen, memory.budget, nowNanos));
         attempt(memory.ports::endPass);
-        memory.leases.retain(leases);
+        memory.leases.retain(leases.keySet());
         problems.addAll(memory.leases.problems());
         for (Lease lease : network.leases()) {
-            if (!leases.contains(lease)) {
+            if (!leases.containsKey(lease)) {
                 attempt(() -> network.end(lease));
             }
         }
         // After the release, so that a waiting node finds the address free when a probe of this node reaches it.
-        memory.budget.send(System.nanoTime());
+        hasSentAll = memory.budget.send(System.nanoTime());
         survey.evaluate(served);
         problems.addAll(survey.problems());
         obstacles.putAll(survey.obstacles());
@@ -472,6 +502,26 @@ final class FloatingPass {
     /** Returns whether the node probes other nodes. */
     boolean isProbingNodes() {
         return survey.hasPeers();
+    }
+
+    /**
+     * Returns whether the next pass may wait for an event or a probe. With a pool, the events of the network could
+     * wait for the build of a lookup table.
+     */
+    boolean mayRest() {
+        return !isUrgent()
+                && !isBusy()
+                && isProbingNodes()
+                && survey.isHealthy()
+                && hasSentAll
+                && problems.isEmpty()
+                && network.isQuiet()
+                && readiness.configuration().pools().isEmpty();
+    }
+
+    /** Returns the rest that follows this pass if {@link #mayRest}. */
+    Rest rest(long regularMillis) {
+        return new Rest(memory, network, survey, assignment, leases, regularMillis, nowNanos + restNanos);
     }
 
     Ability ability() {

@@ -1,7 +1,8 @@
 package carousel.service.maglev.internal.floating;
 
 import carousel.api.internal.ServiceOffer;
-import carousel.service.maglev.internal.config.FloatingSettings;
+import carousel.api.internal.maglev.BalancerStatus.Role;
+import carousel.service.maglev.internal.common.config.FloatingSettings;
 import java.net.InetAddress;
 import java.util.List;
 import java.util.Map;
@@ -40,21 +41,5 @@ public record FloatingStatus(
                 Map.of(),
                 floating.application(),
                 Optional.empty());
-    }
-
-    /** This node's part in serving the addresses. */
-    public enum Role {
-        OWNER,
-        /** The node could take over. JSON has these names, so this one stays, although it is not the mode standby. */
-        STANDBY,
-        /** The node's first checks are running. */
-        PENDING,
-        /** The node can serve none of the addresses. The spare of a singleton has this role unless it can serve all. */
-        BLOCKED,
-        NO_QUORUM,
-        /** The node's priority is 0. */
-        EXCLUDED,
-        /** An administrator has put the node in standby. */
-        MAINTENANCE
     }
 }

@@ -1,10 +1,10 @@
 package carousel.service.maglev.internal.floating;
 
-import carousel.api.node.NodeNames;
-import carousel.service.maglev.internal.config.FloatingSettings;
-import carousel.service.maglev.internal.config.MapKeys;
+import carousel.api.internal.NodeNames;
+import carousel.service.maglev.internal.common.config.FloatingSettings;
+import carousel.service.maglev.internal.common.config.MapKeys;
 import carousel.service.maglev.internal.floating.FloatingHost.Assignment;
-import carousel.service.maglev.internal.plane.FloatingNetwork.Place;
+import carousel.service.maglev.internal.floating.FloatingNetwork.Place;
 import java.nio.ByteBuffer;
 import java.util.HexFormat;
 import java.util.Optional;

@@ -1,7 +1,7 @@
 package carousel.service.maglev.internal.floating;
 
-import carousel.service.maglev.internal.agreement.OwnerCandidacy;
-import carousel.service.maglev.internal.agreement.OwnerCandidacy.Tenure;
+import carousel.service.maglev.internal.common.agreement.OwnerCandidacy;
+import carousel.service.maglev.internal.common.agreement.OwnerCandidacy.Tenure;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
@@ -41,6 +41,11 @@ final class Incumbents {
 
     void membershipChanged(Set<Integer> memberIds) {
         serving.removeIf(key -> !memberIds.contains(key.nodeId()));
+    }
+
+    /** Returns whether the result of {@link #of} will change without a message. */
+    boolean awaitsRelease() {
+        return !releasedNanos.isEmpty();
     }
 
     /** Returns the ids of the nodes that serve a set, or have just released it. */

@@ -2,7 +2,7 @@ package carousel.service.maglev.internal.floating;
 
 import carousel.api.totem.FailoverTimes;
 import carousel.api.totem.Lease;
-import carousel.service.maglev.internal.config.FloatingSettings;
+import carousel.service.maglev.internal.common.config.FloatingSettings;
 import java.util.concurrent.TimeUnit;
 
 /**

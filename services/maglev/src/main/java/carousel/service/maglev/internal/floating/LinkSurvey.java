@@ -1,12 +1,11 @@
 package carousel.service.maglev.internal.floating;
 
-import carousel.api.node.NodeNames;
-import carousel.service.maglev.internal.agreement.LinkReport.Link;
-import carousel.service.maglev.internal.config.LinkLocalIds;
+import carousel.api.internal.NodeNames;
+import carousel.service.maglev.internal.common.agreement.LinkReport.Link;
+import carousel.service.maglev.internal.common.config.LinkLocalIds;
+import carousel.service.maglev.internal.common.reconcile.Problem;
 import carousel.service.maglev.internal.floating.FloatingHost.Assignment;
-import carousel.service.maglev.internal.plane.FloatingNetwork;
-import carousel.service.maglev.internal.plane.FloatingNetwork.Place;
-import carousel.service.maglev.internal.reconcile.Problem;
+import carousel.service.maglev.internal.floating.FloatingNetwork.Place;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.util.ArrayList;
@@ -90,6 +89,16 @@ final class LinkSurvey {
             segment.entry()
                     .watch()
                     .dueProbes(nodeId, peers(segment), view, request -> send(segment, request), nowNanos)
+                    .forEach(offer -> budget.offer(segment.place().index(), offer));
+        }
+    }
+
+    /** Offers the same probes again during a {@link Rest}. */
+    void repeatProbes(ProbeBudget budget, long nowNanos) {
+        for (Segment segment : segments.values()) {
+            segment.entry()
+                    .watch()
+                    .repeatedProbes(request -> send(segment, request), nowNanos)
                     .forEach(offer -> budget.offer(segment.place().index(), offer));
         }
     }
@@ -182,6 +191,20 @@ final class LinkSurvey {
 
     boolean hasPeers() {
         return !links.isEmpty() && !assignment.links().reports().isEmpty();
+    }
+
+    boolean isHealthy() {
+        return segments.values().stream()
+                .allMatch(segment -> segment.entry().watch().isHealthy());
+    }
+
+    /** Returns the age of the oldest round of probes. */
+    long nanosSinceRound(long nowNanos) {
+        long nanos = 0;
+        for (Segment segment : segments.values()) {
+            nanos = Math.max(nanos, segment.entry().watch().nanosSinceRound(nowNanos));
+        }
+        return nanos;
     }
 
     boolean isInDoubt() {

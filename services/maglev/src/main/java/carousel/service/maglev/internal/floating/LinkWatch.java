@@ -1,7 +1,7 @@
 package carousel.service.maglev.internal.floating;
 
-import carousel.service.maglev.internal.agreement.LinkReport.Link;
-import carousel.service.maglev.internal.agreement.LinkReport.Reach;
+import carousel.service.maglev.internal.common.agreement.LinkReport.Link;
+import carousel.service.maglev.internal.common.agreement.LinkReport.Reach;
 import carousel.service.maglev.internal.floating.ProbeBudget.Offer;
 import carousel.service.maglev.internal.floating.ProbeBudget.Pace;
 import carousel.service.maglev.internal.floating.ProbeBudget.Purpose;
@@ -106,6 +106,7 @@ final class LinkWatch {
     private Set<InetAddress> gateways = Set.of();
     private Set<InetAddress> ownNeighbours = Set.of();
     private Set<InetAddress> neighbours = Set.of();
+    private Map<Integer, Link> lastPeers = Map.of();
     private boolean isSearching;
     private long rounds;
     private long roundNanos;
@@ -144,11 +145,29 @@ final class LinkWatch {
             throws IOException {
         boolean isMissed =
                 peers.values().stream().anyMatch(peer -> peer.silentNodeIds().contains(nodeId));
+        // A peer's report changes at its second unanswered probe. Both nodes must then notice a failed switch together.
+        boolean isQuick = isInDoubt()
+                || !peers.equals(lastPeers)
+                || any(nodes.values(), target -> !target.isSilent() && target.hasMissed(nowNanos));
+        lastPeers = Map.copyOf(peers);
         if (rounds == 0
                 || (isMissed && !isSearching)
-                || nowNanos - roundNanos >= (isInDoubt() ? QUICK_ROUND_NANOS : ROUND_NANOS)) {
+                || nowNanos - roundNanos >= (isQuick ? QUICK_ROUND_NANOS : ROUND_NANOS)) {
             startRound(nodeId, peers, isMissed, surroundings, nowNanos);
         }
+        return offers(sender, nowNanos);
+    }
+
+    /** Returns the probes that are due if the peers' reports are unchanged, and all peers have responded. */
+    synchronized List<Offer> repeatedProbes(Consumer<Request> sender, long nowNanos) {
+        if (nowNanos - roundNanos >= ROUND_NANOS) {
+            roundNanos = nowNanos;
+            targets.values().forEach(target -> target.isDue = true);
+        }
+        return offers(sender, nowNanos);
+    }
+
+    private List<Offer> offers(Consumer<Request> sender, long nowNanos) {
         List<Offer> offers = new ArrayList<>();
         targets.forEach((address, target) -> {
             long idleNanos = target.idleNanos(nowNanos);
@@ -255,6 +274,27 @@ final class LinkWatch {
                 .anyMatch(target -> !target.isSilent() && (target.unanswered > 1 || target.mac.isEmpty()));
     }
 
+    /** Returns whether nothing is wrong on this network, although the responses to the last round may be pending. */
+    synchronized boolean isHealthy() {
+        return !isSearching
+                && targets.values().stream()
+                        .allMatch(target -> target.mac.isPresent() && target.unanswered <= 1 && !target.isDue);
+    }
+
+    /** Returns whether every host has responded to its last probe. */
+    synchronized boolean isAnswered() {
+        for (Target target : targets.values()) {
+            if (target.unanswered > 0) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    synchronized long nanosSinceRound(long nowNanos) {
+        return nowNanos - roundNanos;
+    }
+
     /** Returns whether a node has missed a probe. */
     synchronized boolean missesNode(long nowNanos) {
         return any(nodes.values(), target -> target.hasMissed(nowNanos));
@@ -276,7 +316,7 @@ final class LinkWatch {
                 ownAddress,
                 ownGateways,
                 ownNeighbours,
-                nodeIds(Target::responds),
+                nodeIds(target -> target.mac.isPresent() && target.unanswered <= 1),
                 nodeIds(Target::isSilent),
                 reach());
     }

@@ -1,10 +1,10 @@
 package carousel.service.maglev.internal.floating;
 
-import carousel.service.maglev.internal.config.FloatingSettings.Address;
-import carousel.service.maglev.internal.config.LinkLocalIds;
-import carousel.service.maglev.internal.host.NeighbourPort;
-import carousel.service.maglev.internal.host.ProbeTag;
-import carousel.service.maglev.internal.plane.FloatingNetwork.Place;
+import carousel.service.maglev.internal.common.config.FloatingSettings.Address;
+import carousel.service.maglev.internal.common.config.LinkLocalIds;
+import carousel.service.maglev.internal.common.host.NeighbourPort;
+import carousel.service.maglev.internal.common.host.ProbeTag;
+import carousel.service.maglev.internal.floating.FloatingNetwork.Place;
 import java.io.IOException;
 import java.net.Inet6Address;
 import java.net.InetAddress;
@@ -33,7 +33,10 @@ final class NeighbourPorts {
     record Entry(Key key, NeighbourPort port, LinkWatch watch, Map<InetAddress, InetAddress> linkLocalIds) {}
 
     private record Receiver(
-            LinkWatch link, Map<InetAddress, AddressWatch> addresses, Map<InetAddress, InetAddress> linkLocalIds)
+            LinkWatch link,
+            Map<InetAddress, AddressWatch> addresses,
+            Map<InetAddress, InetAddress> linkLocalIds,
+            RestGuard rest)
             implements NeighbourPort.Listener {
         private @Nullable AddressWatch watchOf(InetAddress address) {
             InetAddress id = LinkLocalIds.isPerInterface(address) ? linkLocalIds.get(address) : address;
@@ -45,6 +48,7 @@ final class NeighbourPorts {
             AddressWatch watch = watchOf(address);
             if (watch != null && isResponse) {
                 watch.claimed(mac, System.nanoTime());
+                rest.received(watch, mac);
             }
             link.received(address, mac, isResponse);
         }
@@ -54,24 +58,37 @@ final class NeighbourPorts {
             AddressWatch watch = watchOf(address);
             if (watch != null) {
                 watch.probedBy(mac, tag, System.nanoTime());
+                rest.received(watch, mac);
             }
         }
     }
 
     private final Map<InetAddress, AddressWatch> addresses;
+    private final RestGuard rest;
     private final Map<Key, Entry> ports = new HashMap<>();
 
     /** The ports that the current pass has used, with the addresses to answer for. */
     private final Map<Key, Set<InetAddress>> used = new HashMap<>();
 
     /** The ports' threads read {@code addresses}. */
-    NeighbourPorts(Map<InetAddress, AddressWatch> addresses) {
+    NeighbourPorts(Map<InetAddress, AddressWatch> addresses, RestGuard rest) {
         this.addresses = addresses;
+        this.rest = rest;
     }
 
     /** Passes all frames that have arrived to the watches. */
     void drain() {
         ports.values().forEach(entry -> entry.port().drain());
+    }
+
+    /** Returns whether the other nodes have responded to the last probes. */
+    boolean isAnswered() {
+        for (Entry entry : ports.values()) {
+            if (!entry.watch().isAnswered()) {
+                return false;
+            }
+        }
+        return true;
     }
 
     /** Returns the port for an address, and opens it if necessary. */
@@ -81,7 +98,7 @@ final class NeighbourPorts {
         if (entry == null) {
             LinkWatch watch = new LinkWatch();
             Map<InetAddress, InetAddress> linkLocalIds = new ConcurrentHashMap<>();
-            NeighbourPort.Listener listener = new Receiver(watch, addresses, linkLocalIds);
+            NeighbourPort.Listener listener = new Receiver(watch, addresses, linkLocalIds, rest);
             try {
                 entry = new Entry(
                         key, new NeighbourPort(key.link(), key.mac(), key.isV6(), listener), watch, linkLocalIds);

@@ -1,9 +1,9 @@
 package carousel.service.maglev.internal.floating;
 
 import carousel.api.cpg.GroupMember;
-import carousel.service.maglev.internal.agreement.OwnerCandidacy;
-import carousel.service.maglev.internal.agreement.OwnerCandidacy.Bid;
-import carousel.service.maglev.internal.agreement.OwnerCandidacy.Tenure;
+import carousel.service.maglev.internal.common.agreement.OwnerCandidacy;
+import carousel.service.maglev.internal.common.agreement.OwnerCandidacy.Bid;
+import carousel.service.maglev.internal.common.agreement.OwnerCandidacy.Tenure;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;

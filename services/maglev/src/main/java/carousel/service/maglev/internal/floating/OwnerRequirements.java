@@ -1,17 +1,17 @@
 package carousel.service.maglev.internal.floating;
 
-import carousel.api.maintenance.Maintenance;
-import carousel.api.maintenance.MaintenanceState;
+import carousel.api.internal.maintenance.Maintenance;
+import carousel.api.internal.maintenance.MaintenanceState;
 import carousel.api.sam.ApplicationStatus;
 import carousel.api.sam.Sam;
 import carousel.api.sam.SingletonStatus;
-import carousel.service.maglev.internal.config.ApplicationCheck;
-import carousel.service.maglev.internal.config.FloatingSettings;
-import carousel.service.maglev.internal.config.FloatingSettings.TrackedCheck;
+import carousel.service.maglev.internal.common.config.ApplicationCheck;
+import carousel.service.maglev.internal.common.config.FloatingSettings;
+import carousel.service.maglev.internal.common.config.FloatingSettings.TrackedCheck;
+import carousel.service.maglev.internal.common.reconcile.AddressReadiness.Level;
+import carousel.service.maglev.internal.common.reconcile.AddressReadiness.Status;
+import carousel.service.maglev.internal.common.reconcile.HealthFinding;
 import carousel.service.maglev.internal.floating.FloatingHost.Abstention;
-import carousel.service.maglev.internal.reconcile.AddressReadiness.Level;
-import carousel.service.maglev.internal.reconcile.AddressReadiness.Status;
-import carousel.service.maglev.internal.reconcile.HealthFinding;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -84,6 +84,7 @@ public final class OwnerRequirements {
     /** Takes the applications' health checks from the keys of corosync.conf. */
     public void configure(Map<String, String> keys) {
         applicationChecks = ApplicationCheck.of(keys);
+        changed.run();
     }
 
     public synchronized void bind(Maintenance service) {

@@ -1,11 +1,11 @@
 package carousel.service.maglev.internal.floating;
 
-import carousel.service.maglev.internal.config.FloatingSettings;
+import carousel.service.maglev.internal.common.config.FloatingSettings;
+import carousel.service.maglev.internal.common.host.ProbeTag;
+import carousel.service.maglev.internal.common.host.ProbeTag.Role;
+import carousel.service.maglev.internal.common.reconcile.AddressReadiness.Level;
 import carousel.service.maglev.internal.floating.AddressWatch.Contender;
 import carousel.service.maglev.internal.floating.FloatingHost.Assignment;
-import carousel.service.maglev.internal.host.ProbeTag;
-import carousel.service.maglev.internal.host.ProbeTag.Role;
-import carousel.service.maglev.internal.reconcile.AddressReadiness.Level;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -69,9 +69,16 @@ final class ProbeBudget {
                 .add(offer);
     }
 
-    /** Sends as many of the offered frames as the limits allow, and discards the others. */
-    void send(long nowNanos) {
-        lanes.forEach((key, lane) -> send(lane, allowance(lane, key.pace(), nowNanos), nowNanos));
+    /** Sends as many of the offered frames as the limits allow, and discards the others. Returns whether it sent all. */
+    boolean send(long nowNanos) {
+        boolean sendsAll = true;
+        for (Map.Entry<Key, Lane> entry : lanes.entrySet()) {
+            Lane lane = entry.getValue();
+            long allowance = allowance(lane, entry.getKey().pace(), nowNanos);
+            sendsAll &= lane.offers.size() <= allowance;
+            send(lane, allowance, nowNanos);
+        }
+        return sendsAll;
     }
 
     /** Discards the offers of a pass that has failed. */

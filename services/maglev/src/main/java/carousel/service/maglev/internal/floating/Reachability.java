@@ -1,12 +1,12 @@
 package carousel.service.maglev.internal.floating;
 
 import carousel.api.cpg.GroupMember;
-import carousel.service.maglev.internal.agreement.LinkReport;
-import carousel.service.maglev.internal.agreement.LinkReport.Link;
-import carousel.service.maglev.internal.agreement.LinkReport.Reach;
-import carousel.service.maglev.internal.agreement.OwnerCandidacy;
-import carousel.service.maglev.internal.agreement.OwnerCandidacy.Bid;
-import carousel.service.maglev.internal.config.FloatingSettings;
+import carousel.service.maglev.internal.common.agreement.LinkReport;
+import carousel.service.maglev.internal.common.agreement.LinkReport.Link;
+import carousel.service.maglev.internal.common.agreement.LinkReport.Reach;
+import carousel.service.maglev.internal.common.agreement.OwnerCandidacy;
+import carousel.service.maglev.internal.common.agreement.OwnerCandidacy.Bid;
+import carousel.service.maglev.internal.common.config.FloatingSettings;
 import carousel.service.maglev.internal.floating.FloatingHost.LinkState;
 import java.net.InetAddress;
 import java.util.HashMap;

@@ -2,7 +2,7 @@ package carousel.service.maglev.internal.floating;
 
 import carousel.api.cmap.CmapValue;
 import carousel.api.cmap.Icmap;
-import carousel.api.config.AddressText;
+import carousel.api.internal.config.AddressText;
 import java.net.InetAddress;
 import java.util.List;
 import java.util.Map;

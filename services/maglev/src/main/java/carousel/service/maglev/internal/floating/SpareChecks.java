@@ -1,12 +1,12 @@
 package carousel.service.maglev.internal.floating;
 
-import carousel.service.maglev.internal.config.FloatingSettings;
-import carousel.service.maglev.internal.config.FloatingSettings.TrackedCheck;
+import carousel.service.maglev.internal.common.config.FloatingSettings;
+import carousel.service.maglev.internal.common.config.FloatingSettings.TrackedCheck;
+import carousel.service.maglev.internal.common.health.Check;
+import carousel.service.maglev.internal.common.reconcile.AddressReadiness.Level;
+import carousel.service.maglev.internal.common.reconcile.AddressReadiness.Status;
+import carousel.service.maglev.internal.common.reconcile.HealthFinding;
 import carousel.service.maglev.internal.floating.FloatingHost.Abstention;
-import carousel.service.maglev.internal.health.Check;
-import carousel.service.maglev.internal.reconcile.AddressReadiness.Level;
-import carousel.service.maglev.internal.reconcile.AddressReadiness.Status;
-import carousel.service.maglev.internal.reconcile.HealthFinding;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -1,6 +1,6 @@
 /**
  * Elects the owners of floating addresses, and serves those that this node owns. The rules are in
- * docs/protocol/floating-addresses.md.
+ * services/maglev/spec/floating-addresses.md.
  */
 @NullMarked
 package carousel.service.maglev.internal.floating;

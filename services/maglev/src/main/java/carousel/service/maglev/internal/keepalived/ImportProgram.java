@@ -1,6 +1,6 @@
 package carousel.service.maglev.internal.keepalived;
 
-import carousel.service.maglev.internal.config.MaglevValidator;
+import carousel.service.maglev.internal.common.config.MaglevValidator;
 import carousel.text.Printable;
 import java.io.IOException;
 import java.io.PrintStream;

@@ -1,10 +1,9 @@
 package carousel.service.maglev.internal.keepalived;
 
 import carousel.api.os.FileErrors;
-import carousel.text.SettingsEncoding;
+import carousel.text.TextFile;
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.file.Files;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -94,22 +93,18 @@ final class KeepalivedReader {
     }
 
     private String load(Path file) throws IOException {
-        byte[] content;
-        try (InputStream input = Files.newInputStream(file)) {
-            content = input.readNBytes(bytesLeft + 1);
+        String text;
+        try {
+            text = TextFile.read(file, MAX_BYTES);
         } catch (IOException e) {
             throw new IOException(file + " cannot be read: " + FileErrors.reason(e) + ".", e);
         }
-        bytesLeft -= content.length;
+        bytesLeft -= text.getBytes(StandardCharsets.UTF_8).length;
         if (bytesLeft < 0 || --filesLeft < 0) {
             throw new IOException(file + " exceeds the limit of " + (MAX_BYTES >> 20) + " MiB and " + MAX_FILES
                     + " files for one configuration.");
         }
-        try {
-            return SettingsEncoding.decode(content);
-        } catch (IOException e) {
-            throw new IOException(file + " cannot be read: " + e.getMessage() + ".", e);
-        }
+        return text;
     }
 
     private void endStatement(String location, List<String> words) {

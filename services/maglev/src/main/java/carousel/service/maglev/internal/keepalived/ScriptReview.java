@@ -1,7 +1,7 @@
 package carousel.service.maglev.internal.keepalived;
 
 import carousel.api.os.FileErrors;
-import carousel.text.SettingsEncoding;
+import carousel.text.TextFile;
 import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
@@ -153,16 +153,11 @@ final class ScriptReview {
         if (!attributes.isRegularFile() || attributes.size() == 0) {
             throw new IOException(attributes.isRegularFile() ? "it is empty" : "it is not a regular file");
         }
-        byte[] content;
         try (InputStream input = Files.newInputStream(path)) {
-            content = input.readNBytes(MAX_SCRIPT_BYTES + 1);
+            if (new String(input.readNBytes(ELF_MAGIC.length()), StandardCharsets.ISO_8859_1).equals(ELF_MAGIC)) {
+                return Optional.empty();
+            }
         }
-        if (new String(content, StandardCharsets.ISO_8859_1).startsWith(ELF_MAGIC)) {
-            return Optional.empty();
-        }
-        if (content.length > MAX_SCRIPT_BYTES) {
-            throw new IOException("it exceeds the limit of " + (MAX_SCRIPT_BYTES >> 10) + " KiB");
-        }
-        return Optional.of(new ScriptText(SettingsEncoding.decode(content)));
+        return Optional.of(new ScriptText(TextFile.read(path, MAX_SCRIPT_BYTES)));
     }
 }

@@ -1,7 +1,7 @@
 package carousel.service.maglev.internal.keepalived;
 
-import carousel.api.config.AddressText;
-import carousel.service.maglev.internal.packet.ip.NumericAddress;
+import carousel.api.internal.config.AddressText;
+import carousel.service.maglev.internal.common.ip.NumericAddress;
 import carousel.text.Printable;
 import java.util.Collection;
 import java.util.LinkedHashSet;

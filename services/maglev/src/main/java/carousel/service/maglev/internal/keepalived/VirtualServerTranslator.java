@@ -2,10 +2,10 @@ package carousel.service.maglev.internal.keepalived;
 
 import static carousel.service.maglev.internal.keepalived.Translation.MAX_PORT;
 
-import carousel.api.maglev.Affinity;
+import carousel.api.internal.maglev.Affinity;
+import carousel.service.maglev.internal.common.ip.NumericAddress;
 import carousel.service.maglev.internal.keepalived.CheckTranslator.Check;
 import carousel.service.maglev.internal.keepalived.CheckTranslator.Defaults;
-import carousel.service.maglev.internal.packet.ip.NumericAddress;
 import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.HashMap;

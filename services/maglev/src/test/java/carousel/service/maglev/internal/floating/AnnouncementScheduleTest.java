@@ -1,8 +1,9 @@
 package carousel.service.maglev.internal.floating;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import carousel.service.maglev.internal.config.FloatingSettings.Announcements;
+import carousel.service.maglev.internal.common.config.FloatingSettings.Announcements;
 import java.util.StringJoiner;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
@@ -16,12 +17,14 @@ class AnnouncementScheduleTest {
         StringJoiner sent = new StringJoiner(" ");
         for (long millis = 0; millis <= 70_000; millis += 100) {
             long nanos = TimeUnit.MILLISECONDS.toNanos(millis);
+            boolean isPredicted = schedule.isAnnouncing() || schedule.nanosUntilNext(settings, nanos) <= 0;
             int frames = schedule.takeFirstFrames(settings, nanos);
             while (schedule.dueRefreshFrames(settings, false, nanos) > 0) {
                 schedule.refreshed(nanos);
                 frames++;
             }
             if (frames > 0) {
+                assertTrue(isPredicted, "a node at rest would miss the announcement at " + millis);
                 sent.add(millis + "x" + frames);
             }
         }

@@ -6,11 +6,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import carousel.api.internal.ServiceId;
 import carousel.api.internal.ServiceOffer;
+import carousel.api.internal.maglev.BalancerStatus.Role;
+import carousel.service.maglev.internal.balancer.packet.Packets;
+import carousel.service.maglev.internal.common.reconcile.AddressReadiness.Level;
 import carousel.service.maglev.internal.floating.FloatingHost.Abstention;
 import carousel.service.maglev.internal.floating.FloatingHost.Fitness;
-import carousel.service.maglev.internal.floating.FloatingStatus.Role;
-import carousel.service.maglev.internal.packet.Packets;
-import carousel.service.maglev.internal.reconcile.AddressReadiness.Level;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import carousel.service.maglev.internal.config.FloatingSettings;
-import carousel.service.maglev.internal.config.LinkLocalIds;
+import carousel.service.maglev.internal.common.config.FloatingSettings;
+import carousel.service.maglev.internal.common.config.LinkLocalIds;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.IntStream;

@@ -7,10 +7,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import carousel.api.totem.FailoverTimes;
 import carousel.api.totem.FailoverTimes.Guarantee;
 import carousel.api.totem.Lease;
-import carousel.service.maglev.internal.config.FloatingSettings;
+import carousel.service.maglev.internal.common.config.FloatingSettings;
+import carousel.service.maglev.internal.common.ip.NumericAddress;
 import carousel.service.maglev.internal.floating.FloatingHost.Fitness;
-import carousel.service.maglev.internal.packet.ip.NumericAddress;
-import carousel.service.maglev.internal.plane.FloatingNetwork;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
@@ -91,6 +90,14 @@ class LifetimeTest {
         leases.renewed(ADDRESS, Lifetime.UNCONTESTED, millis(1000));
         assertFalse(leases.isDue(ADDRESS, Lifetime.UNCONTESTED, millis(4000)));
         assertTrue(leases.isDue(ADDRESS, SHORT, millis(1001)));
+    }
+
+    @Test
+    void renewsAtRestInThePassOfTheLastRoundOfProbes() {
+        leases.setResting(true);
+        leases.renewed(ADDRESS, SHORT, 0);
+        assertFalse(leases.isDue(ADDRESS, SHORT, millis(250)));
+        assertTrue(leases.isDue(ADDRESS, SHORT, millis(750)));
     }
 
     @Test

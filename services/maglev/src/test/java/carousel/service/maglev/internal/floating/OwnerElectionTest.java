@@ -4,11 +4,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import carousel.itest.doubles.Seeds;
-import carousel.service.maglev.internal.config.FloatingSettings;
+import carousel.service.maglev.internal.common.config.FloatingSettings;
+import carousel.service.maglev.internal.common.reconcile.AddressReadiness.Level;
 import carousel.service.maglev.internal.floating.FloatingHost.Abstention;
 import carousel.service.maglev.internal.floating.FloatingHost.Fitness;
 import carousel.service.maglev.internal.floating.TestElectors.Node;
-import carousel.service.maglev.internal.reconcile.AddressReadiness.Level;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -63,8 +63,9 @@ class PassTimerTest {
                         wakeups,
                         () -> TimeUnit.MILLISECONDS.toNanos(nowMillis),
                         () -> nowMillis < quorumLossMillis,
+                        () -> true,
                         requirements)
-                .await(TimeUnit.MILLISECONDS.toNanos(INTERVAL_MILLIS), needsPolls, true);
+                .await(TimeUnit.MILLISECONDS.toNanos(INTERVAL_MILLIS), true, needsPolls, true);
         return nowMillis;
     }
 

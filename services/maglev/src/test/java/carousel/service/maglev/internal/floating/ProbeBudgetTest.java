@@ -3,12 +3,12 @@ package carousel.service.maglev.internal.floating;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import carousel.service.maglev.internal.agreement.LinkReport.Link;
-import carousel.service.maglev.internal.agreement.LinkReport.Reach;
+import carousel.service.maglev.internal.balancer.packet.Packets;
+import carousel.service.maglev.internal.common.agreement.LinkReport.Link;
+import carousel.service.maglev.internal.common.agreement.LinkReport.Reach;
 import carousel.service.maglev.internal.floating.ProbeBudget.Offer;
 import carousel.service.maglev.internal.floating.ProbeBudget.Pace;
 import carousel.service.maglev.internal.floating.ProbeBudget.Purpose;
-import carousel.service.maglev.internal.packet.Packets;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.util.ArrayList;

@@ -2,19 +2,19 @@ package carousel.service.maglev.internal.floating;
 
 import carousel.api.cpg.CpgSession;
 import carousel.api.cpg.GroupMember;
-import carousel.api.cpg.InternalGroup;
-import carousel.api.cpg.InternalGroupChange;
-import carousel.api.cpg.InternalGroupListener;
 import carousel.api.cpg.JoinRequest;
+import carousel.api.internal.cpg.InternalGroup;
+import carousel.api.internal.cpg.InternalGroupChange;
+import carousel.api.internal.cpg.InternalGroupListener;
 import carousel.itest.doubles.ManualLoop;
 import carousel.itest.doubles.SimulatedGroup;
-import carousel.service.maglev.internal.agreement.BalancerMessages;
-import carousel.service.maglev.internal.agreement.BalancerMessages.ElectionMessage;
-import carousel.service.maglev.internal.agreement.LinkReport;
-import carousel.service.maglev.internal.agreement.OwnerCandidacy.Presence;
-import carousel.service.maglev.internal.config.ConfigurationParser;
-import carousel.service.maglev.internal.config.FloatingSettings;
-import carousel.service.maglev.internal.config.InvalidConfigurationException;
+import carousel.service.maglev.internal.common.agreement.BalancerMessages;
+import carousel.service.maglev.internal.common.agreement.BalancerMessages.ElectionMessage;
+import carousel.service.maglev.internal.common.agreement.LinkReport;
+import carousel.service.maglev.internal.common.agreement.OwnerCandidacy.Presence;
+import carousel.service.maglev.internal.common.config.ConfigurationParser;
+import carousel.service.maglev.internal.common.config.FloatingSettings;
+import carousel.service.maglev.internal.common.config.InvalidConfigurationException;
 import carousel.service.maglev.internal.floating.FloatingHost.Ability;
 import carousel.service.maglev.internal.floating.FloatingHost.Assignment;
 import carousel.service.maglev.internal.floating.FloatingHost.Fitness;
@@ -54,7 +54,7 @@ final class TestElectors {
         Node(int id) {
             this.id = id;
             session = group.cpg(id).join(JoinRequest.of(GROUP), this);
-            elector = new Elector(id, loop, () -> isQuorate, this::send, this::assigned);
+            elector = new Elector(id, loop, () -> isQuorate, this::send, new TestHost(this::assigned));
             elector.configure(settings);
         }
 

@@ -1,14 +1,14 @@
 package carousel.service.maglev.internal.floating;
 
-import carousel.service.maglev.internal.config.FloatingSettings;
+import carousel.service.maglev.internal.common.config.FloatingSettings;
+import carousel.service.maglev.internal.common.host.ProbeTag;
+import carousel.service.maglev.internal.common.reconcile.AddressReadiness.Level;
 import carousel.service.maglev.internal.floating.AddressProbes.Target;
 import carousel.service.maglev.internal.floating.FloatingHost.Abstention;
 import carousel.service.maglev.internal.floating.FloatingHost.Fitness;
 import carousel.service.maglev.internal.floating.Ownership.Candidate;
 import carousel.service.maglev.internal.floating.Ownership.Condition;
 import carousel.service.maglev.internal.floating.Ownership.Decision;
-import carousel.service.maglev.internal.host.ProbeTag;
-import carousel.service.maglev.internal.reconcile.AddressReadiness.Level;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;

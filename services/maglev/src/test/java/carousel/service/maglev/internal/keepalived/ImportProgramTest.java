@@ -1,6 +1,5 @@
 package carousel.service.maglev.internal.keepalived;
 
-import static java.nio.charset.StandardCharsets.UTF_16LE;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -270,10 +269,10 @@ class ImportProgramTest {
     }
 
     @Test
-    void encodingAndLineEndingsDoNotMatter() throws IOException {
+    void byteOrderMarkAndLineEndingsDoNotMatter() throws IOException {
         Map<String, String> expected = translate(PRIMARY).maglev().keys("");
         Path file = directory.resolve("windows.conf");
-        Files.writeString(file, "\ufeff" + PRIMARY.replace("\n", " \t\r\n").replace("priority", "PRIORITY"), UTF_16LE);
+        Files.writeString(file, "\ufeff" + PRIMARY.replace("\n", " \t\r\n").replace("priority", "PRIORITY"));
 
         assertEquals(expected, ImportProgram.translate(List.of(file)).maglev().keys(""));
     }
@@ -297,7 +296,7 @@ class ImportProgramTest {
         IOException error =
                 assertThrows(IOException.class, () -> ImportProgram.translate(List.of(Path.of("/dev/zero"))));
 
-        assertTrue(error.toString().contains("limit of 4 MiB"), error.getMessage());
+        assertTrue(error.toString().contains("it has more than 4194304 bytes"), error.getMessage());
     }
 
     @Test

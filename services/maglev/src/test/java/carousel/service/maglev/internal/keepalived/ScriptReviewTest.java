@@ -126,10 +126,10 @@ class ScriptReviewTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"ISO-8859-1", "GBK", "UTF-16"})
-    void readsOtherEncodings(String charset) throws IOException {
+    void reportsAScriptThatIsNotUtf8(String charset) throws IOException {
         Files.writeString(directory.resolve("check"), "# é\r\nkillall keepalived\r\n", Charset.forName(charset));
 
-        assertContains("(line 2) seems to stop keepalived", notes("DIR/check"));
+        assertContains("DIR/check cannot be read: it is not UTF-8 text", notes("DIR/check"));
     }
 
     @ParameterizedTest
@@ -144,8 +144,8 @@ class ScriptReviewTest {
             /dev/zero        | it is not a regular file
             /proc/self/maps  | it is empty
             DIR/binary       | it is a binary
-            DIR/zeros        | it contains zero bytes
-            DIR/large        | it exceeds the limit of 256 KiB
+            DIR/zeros        | it is not UTF-8 text
+            DIR/large        | it has more than 262144 bytes
             """)
     void listsWhatCannotBeRead(String command, String reason) throws Exception {
         assertEquals(

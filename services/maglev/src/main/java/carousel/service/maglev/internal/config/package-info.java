@@ -1,5 +1,0 @@
-/** Parses and validates the {@code maglev.*} keys. */
-@NullMarked
-package carousel.service.maglev.internal.config;
-
-import org.jspecify.annotations.NullMarked;

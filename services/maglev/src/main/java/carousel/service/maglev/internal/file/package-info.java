@@ -1,5 +1,0 @@
-/** Makes the balancers run the section of corosync.conf, with the run-time changes that persist. */
-@NullMarked
-package carousel.service.maglev.internal.file;
-
-import org.jspecify.annotations.NullMarked;

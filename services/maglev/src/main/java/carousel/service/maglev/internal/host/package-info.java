@@ -1,5 +1,0 @@
-/** The control plane's access to the operating system: sockets that Java lacks, network settings and programs. */
-@NullMarked
-package carousel.service.maglev.internal.host;
-
-import org.jspecify.annotations.NullMarked;

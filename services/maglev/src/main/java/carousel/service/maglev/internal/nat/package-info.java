@@ -1,5 +1,0 @@
-/** The data plane for pools with NAT. It programs nftables, and the kernel forwards the packets. */
-@NullMarked
-package carousel.service.maglev.internal.nat;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** The packet, byte, event and drop counters of the user-space data planes. */
-@NullMarked
-package carousel.service.maglev.internal.packet.counter;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Backend selection: the compiled forwarding state and the table of tracked flows. */
-@NullMarked
-package carousel.service.maglev.internal.packet.selection;
-
-import org.jspecify.annotations.NullMarked;

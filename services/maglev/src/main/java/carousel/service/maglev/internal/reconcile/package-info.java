@@ -1,5 +1,0 @@
-/** Applies the agreed state to the data planes and the routes, and reports what this node can serve. */
-@NullMarked
-package carousel.service.maglev.internal.reconcile;
-
-import org.jspecify.annotations.NullMarked;
