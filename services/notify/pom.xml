@@ -7,7 +7,7 @@
   <name>Carousel Service Notify</name>
   <dependencies>
     <dependency><groupId>${project.groupId}</groupId><artifactId>carousel.api</artifactId><version>${project.version}</version></dependency>
-    <dependency><groupId>${project.groupId}</groupId><artifactId>carousel.text</artifactId><version>${project.version}</version><scope>provided</scope></dependency>
+    <dependency><groupId>${project.groupId}</groupId><artifactId>carousel.text</artifactId><version>${project.version}</version></dependency>
     <dependency><groupId>org.snmp4j</groupId><artifactId>snmp4j</artifactId></dependency>
     <dependency><groupId>com.github.hypfvieh</groupId><artifactId>dbus-java-core</artifactId></dependency>
     <dependency><groupId>com.github.hypfvieh</groupId><artifactId>dbus-java-transport-native-unixsocket</artifactId></dependency>

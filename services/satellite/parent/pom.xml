@@ -7,9 +7,9 @@
   <name>Carousel Service Satellite</name>
   <dependencies>
     <dependency><groupId>${project.groupId}</groupId><artifactId>carousel.api</artifactId><version>${project.version}</version></dependency>
-    <dependency><groupId>${project.groupId}</groupId><artifactId>carousel.text</artifactId><version>${project.version}</version><scope>provided</scope></dependency>
+    <dependency><groupId>${project.groupId}</groupId><artifactId>carousel.text</artifactId><version>${project.version}</version></dependency>
     <dependency><groupId>${project.groupId}</groupId><artifactId>carousel.loop</artifactId><version>${project.version}</version></dependency>
-    <dependency><groupId>${project.groupId}</groupId><artifactId>carousel.satellite.link</artifactId><version>${project.version}</version><scope>provided</scope></dependency>
+    <dependency><groupId>${project.groupId}</groupId><artifactId>carousel.satellite.link</artifactId><version>${project.version}</version></dependency>
     <dependency><groupId>io.netty</groupId><artifactId>netty-handler</artifactId></dependency>
     <dependency><groupId>io.netty</groupId><artifactId>netty-transport-classes-epoll</artifactId></dependency>
     <dependency><groupId>org.apache.felix</groupId><artifactId>org.apache.felix.gogo.runtime</artifactId><scope>provided</scope></dependency>

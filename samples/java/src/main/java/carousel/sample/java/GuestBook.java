@@ -13,7 +13,7 @@ public final class GuestBook implements StateMachine {
     private volatile String lines = "";
 
     @Override
-    public byte[] apply(GroupMember sender, long stamp, ByteBuffer line) {
+    public byte[] apply(GroupMember sender, long revision, ByteBuffer line) {
         lines += UTF_8.decode(line) + "\n";
         return new byte[0];
     }
@@ -36,7 +36,8 @@ public final class GuestBook implements StateMachine {
         SampleNode settings = SampleNode.parse(arguments);
         GuestBook book = new GuestBook();
         try (ClusterNode node = settings.builder("inn").start();
-                ReplicatedState state = ReplicatedState.join(node.cpg(), "guests", settings.members().size(), book)) {
+                ReplicatedState state = ReplicatedState.join(
+                        node.cpg(), "guests", settings.members().size(), book)) {
             state.ready().join();
             state.submit(UTF_8.encode(node.name() + " was here")).join();
             System.out.print(book.lines());

@@ -2,7 +2,6 @@ package carousel.service.cfg.internal;
 
 import carousel.api.CorosyncException;
 import carousel.api.CorosyncStatus;
-import carousel.api.cfg.AddressSource;
 import carousel.api.cfg.Cfg;
 import carousel.api.cfg.CfgTrack;
 import carousel.api.cfg.NodeState;
@@ -12,8 +11,9 @@ import carousel.api.cfg.ShutdownMode;
 import carousel.api.cmap.CmapType;
 import carousel.api.cmap.CmapValue;
 import carousel.api.cmap.Icmap;
+import carousel.api.internal.AddressSource;
 import carousel.api.internal.SubsystemLog;
-import carousel.api.log.LogTargets;
+import carousel.api.internal.log.LogTargets;
 import carousel.api.process.ThreadPools;
 import carousel.api.service.ClusterService;
 import carousel.common.log.Futures;

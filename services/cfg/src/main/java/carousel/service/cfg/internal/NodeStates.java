@@ -2,10 +2,10 @@ package carousel.service.cfg.internal;
 
 import carousel.api.cfg.NodeLink;
 import carousel.api.cfg.NodeState;
-import carousel.api.config.AddressText;
 import carousel.api.config.ClusterConfiguration;
 import carousel.api.config.InterfaceConfiguration;
 import carousel.api.config.NodeConfiguration;
+import carousel.api.internal.config.AddressText;
 import carousel.api.knet.LinkStatus;
 import java.net.InetAddress;
 import java.util.ArrayList;

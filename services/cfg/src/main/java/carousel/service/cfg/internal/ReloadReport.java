@@ -4,7 +4,7 @@ import carousel.api.cfg.ReloadResult;
 import carousel.api.config.NodeConfiguration;
 import carousel.api.config.ReloadPlan;
 import carousel.api.config.ReloadPlan.LinkChange;
-import carousel.api.node.NodeNames;
+import carousel.api.internal.NodeNames;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;

@@ -3,7 +3,7 @@ package carousel.service.cfg.internal;
 import static org.junit.jupiter.api.Assertions.assertNotSame;
 
 import carousel.api.config.LoggingConfiguration;
-import carousel.api.log.LogTargets;
+import carousel.api.internal.log.LogTargets;
 import java.lang.reflect.Proxy;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;

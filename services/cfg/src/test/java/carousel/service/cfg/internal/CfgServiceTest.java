@@ -26,6 +26,7 @@ import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.TreeMap;
@@ -49,7 +50,7 @@ class CfgServiceTest {
     private static ClusterConfiguration configuration(@org.jspecify.annotations.Nullable CryptoSettings crypto) {
         List<NodeConfiguration> nodes = new ArrayList<>();
         for (int id = 1; id <= 2; id++) {
-            nodes.add(new NodeConfiguration(id, "node" + id, new TreeMap<>()));
+            nodes.add(new NodeConfiguration(id, "node" + id, new TreeMap<>(), Collections.emptySortedMap()));
         }
         return new ClusterConfiguration(
                 Path.of("corosync.conf"),

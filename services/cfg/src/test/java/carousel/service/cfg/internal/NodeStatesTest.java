@@ -19,6 +19,7 @@ import carousel.api.totem.TotemSettings;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.nio.file.Path;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -45,7 +46,8 @@ class NodeStatesTest {
                 id,
                 "node" + id,
                 new TreeMap<>(
-                        Map.of(0, InetAddress.getByName("10.55.0." + id), 3, InetAddress.getByName("fd00::" + id))));
+                        Map.of(0, InetAddress.getByName("10.55.0." + id), 3, InetAddress.getByName("fd00::" + id))),
+                Collections.emptySortedMap());
     }
 
     private static LinkStatus link(int host, int number, boolean connected) {

@@ -12,7 +12,7 @@ import carousel.api.cmap.CmapValue;
 import carousel.api.cmap.StatisticsSource;
 import carousel.api.internal.CmapRange;
 import carousel.api.internal.DirectCmap;
-import carousel.api.log.FlightRecorder;
+import carousel.api.internal.log.FlightRecorder;
 import carousel.api.process.ThreadPools;
 import carousel.api.service.ClusterService;
 import carousel.api.service.NodeControl;

@@ -2,7 +2,7 @@ package carousel.service.cmap.internal;
 
 import carousel.api.config.ReloadPlan;
 import carousel.api.internal.SubsystemLog;
-import carousel.api.service.AbstractClusterService;
+import carousel.api.internal.service.AbstractClusterService;
 import carousel.api.service.ServiceContext;
 import carousel.api.totem.Lease;
 import carousel.api.totem.LeaseListener;

@@ -1,7 +1,7 @@
 package carousel.service.cmap.internal;
 
 import carousel.api.internal.SubsystemLog;
-import carousel.api.log.FlightRecorder;
+import carousel.api.internal.log.FlightRecorder;
 import carousel.common.log.Futures;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;

@@ -2,10 +2,10 @@ package carousel.service.cmap.internal;
 
 import carousel.api.cmap.CmapValue;
 import carousel.api.cmap.Icmap;
-import carousel.api.config.AddressText;
 import carousel.api.config.ClusterConfiguration;
 import carousel.api.config.NodeConfiguration;
 import carousel.api.config.ReloadPlan;
+import carousel.api.internal.config.AddressText;
 import carousel.api.service.NodeControl;
 import carousel.api.totem.TotemSettings;
 import java.util.ArrayList;

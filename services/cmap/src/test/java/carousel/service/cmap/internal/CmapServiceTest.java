@@ -19,6 +19,7 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Random;
@@ -49,7 +50,7 @@ class CmapServiceTest {
                         TotemSettings.defaults(id, 1000),
                         KnetSettings.defaults(id),
                         new TreeMap<>(),
-                        List.of(new NodeConfiguration(id, "node" + id, new TreeMap<>())),
+                        List.of(new NodeConfiguration(id, "node" + id, new TreeMap<>(), Collections.emptySortedMap())),
                         0,
                         Path.of("state"),
                         SystemConfiguration.defaults(),

@@ -12,6 +12,7 @@ import carousel.api.totem.TotemSettings;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.nio.file.Path;
+import java.util.Collections;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.TreeMap;
@@ -50,6 +51,6 @@ final class TestConfigurations {
         } catch (UnknownHostException e) {
             throw new AssertionError(e);
         }
-        return new NodeConfiguration(id, "node" + id, addresses);
+        return new NodeConfiguration(id, "node" + id, addresses, Collections.emptySortedMap());
     }
 }

@@ -6,12 +6,12 @@ import carousel.api.cpg.CpgSession;
 import carousel.api.cpg.GroupListener;
 import carousel.api.cpg.GroupMember;
 import carousel.api.cpg.GroupName;
-import carousel.api.cpg.GroupRelay;
 import carousel.api.cpg.JoinRequest;
 import carousel.api.cpg.RingListener;
 import carousel.api.internal.SubsystemLog;
+import carousel.api.internal.cpg.GroupRelay;
+import carousel.api.internal.os.SharedMemory;
 import carousel.api.loop.EventLoop;
-import carousel.api.os.SharedMemory;
 import carousel.api.process.ThreadPools;
 import carousel.api.service.ClusterService;
 import carousel.api.totem.RingId;
@@ -216,7 +216,9 @@ public final class CpgComponent implements Cpg {
             configurationPolicy = ConfigurationPolicy.IGNORE,
             service = {})
     @Capability(namespace = "osgi.service", attribute = "objectClass:List<String>=\"carousel.api.cpg.Cpg\"")
-    @Capability(namespace = "osgi.service", attribute = "objectClass:List<String>=\"carousel.api.cpg.GroupRelay\"")
+    @Capability(
+            namespace = "osgi.service",
+            attribute = "objectClass:List<String>=\"carousel.api.internal.cpg.GroupRelay\"")
     public static final class Publisher {
         private final ServiceRegistration<Cpg> cpg;
         private final ServiceRegistration<GroupRelay> relay;

@@ -1,10 +1,10 @@
 package carousel.service.cpg.internal;
 
 import carousel.api.cpg.Cpg;
-import carousel.api.cpg.CpgWireFormat;
 import carousel.api.cpg.GroupChange.Reason;
 import carousel.api.cpg.GroupMember;
 import carousel.api.cpg.GroupName;
+import carousel.api.internal.cpg.CpgWireFormat;
 import carousel.api.service.RequestHeader;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;

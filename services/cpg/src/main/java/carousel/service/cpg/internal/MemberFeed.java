@@ -2,7 +2,7 @@ package carousel.service.cpg.internal;
 
 import carousel.api.cpg.GroupMember;
 import carousel.api.cpg.GroupName;
-import carousel.api.cpg.RelayListener;
+import carousel.api.internal.cpg.RelayListener;
 import carousel.service.cpg.internal.MemberLists.Kind;
 import java.nio.ByteBuffer;
 import java.util.Collection;
@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps a parent's satellites informed of the members of groups. A satellite receives only the joins and leaves of the
- * groups to which it has subscribed, and queries the others; see {@link GroupQueries}. A satellite of release 0.7.0
- * receives those of all groups. Use it on the event loop only.
+ * groups to which it has subscribed, and queries the others; see {@link GroupQueries}. Use it on the event loop
+ * only.
  *
  * <p>A subscription begins when a process of the satellite sends a join. It lasts at least until the leaves of all its
  * processes have been delivered. It then ends when the group is empty, so that the satellite keeps no outdated members.
@@ -61,7 +61,6 @@ final class MemberFeed {
     }
 
     private final GroupTable groups;
-    private final Recipients ofAllGroups = new Recipients();
     private final Map<GroupName, Subscribers> byGroup = new HashMap<>();
 
     /** For each subscription of a satellite, the number of its joins whose leaves have not been delivered. */
@@ -69,11 +68,6 @@ final class MemberFeed {
 
     MemberFeed(GroupTable groups) {
         this.groups = groups;
-    }
-
-    /** Adds a satellite that receives the changes of all groups. */
-    void addForAllGroups(int nodeId) {
-        ofAllGroups.add(nodeId);
     }
 
     /** Adds a satellite, and subscribes it to the groups of its processes. It needs {@link #sendState} next. */
@@ -87,7 +81,6 @@ final class MemberFeed {
     }
 
     void remove(int nodeId) {
-        ofAllGroups.remove(nodeId);
         Map<GroupName, Integer> uses = bySatellite.remove(nodeId);
         if (uses != null) {
             uses.keySet().forEach(group -> unsubscribe(nodeId, group));
@@ -147,9 +140,6 @@ final class MemberFeed {
 
     /** Forwards a delivered join or leave. */
     void forward(RelayListener listener, int senderNodeId, ByteBuffer change) {
-        if (!ofAllGroups.ids.isEmpty()) {
-            listener.delivered(ofAllGroups.list(), senderNodeId, change);
-        }
         GroupName group = CpgMessages.group(change);
         Subscribers subscribers = byGroup.get(group);
         if (subscribers != null) {
@@ -171,12 +161,6 @@ final class MemberFeed {
 
     /** Sends all satellites the members of their groups, during a ring change. */
     void sendStates(RelayListener listener) {
-        groups.forEach(group -> send(
-                listener,
-                ofAllGroups.list(),
-                Kind.STATE,
-                group.name(),
-                group.members().list()));
         if (!bySatellite.isEmpty()) {
             sendSubscriptionsOnly(listener, List.copyOf(bySatellite.keySet()));
         }
@@ -190,29 +174,27 @@ final class MemberFeed {
     /** Sends one satellite the members of its groups, during a ring change. */
     void sendState(RelayListener listener, int nodeId) {
         List<Integer> recipient = List.of(nodeId);
-        Map<GroupName, Integer> uses = bySatellite.get(nodeId);
-        if (uses == null) {
-            sendAllGroups(listener, recipient, Kind.STATE);
-        } else {
-            sendSubscriptionsOnly(listener, recipient);
-            uses.keySet().forEach(group -> send(listener, recipient, Kind.STATE, group, members(group)));
-        }
+        sendSubscriptionsOnly(listener, recipient);
+        bySatellite
+                .getOrDefault(nodeId, Map.of())
+                .keySet()
+                .forEach(group -> send(listener, recipient, Kind.STATE, group, members(group)));
     }
 
     /** Responds to a satellite's query for one group, or for {@link MemberLists#ALL_GROUPS}. */
     void respond(RelayListener listener, int nodeId, GroupName queried) {
         List<Integer> recipient = List.of(nodeId);
         if (queried.equals(MemberLists.ALL_GROUPS)) {
-            sendAllGroups(listener, recipient, Kind.RESPONSE);
+            groups.forEach(group -> send(
+                    listener,
+                    recipient,
+                    Kind.RESPONSE,
+                    group.name(),
+                    group.members().list()));
         } else {
             send(listener, recipient, Kind.RESPONSE, queried, members(queried));
         }
         listener.delivered(recipient, MemberLists.SENDER, MemberLists.signal(Kind.END_OF_RESPONSE, queried));
-    }
-
-    private void sendAllGroups(RelayListener listener, List<Integer> recipients, Kind kind) {
-        groups.forEach(group ->
-                send(listener, recipients, kind, group.name(), group.members().list()));
     }
 
     private static void sendSubscriptionsOnly(RelayListener listener, List<Integer> recipients) {

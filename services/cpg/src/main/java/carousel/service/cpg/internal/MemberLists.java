@@ -1,8 +1,8 @@
 package carousel.service.cpg.internal;
 
-import carousel.api.cpg.CpgWireFormat;
 import carousel.api.cpg.GroupMember;
 import carousel.api.cpg.GroupName;
+import carousel.api.internal.cpg.CpgWireFormat;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  */
 final class MemberLists {
-    /** The purpose of a list. A satellite of release 0.7.0 receives only the first kind. */
+    /** The purpose of a list. */
     enum Kind {
         /** The members of a group in the ring that is being reported. */
         STATE(0),

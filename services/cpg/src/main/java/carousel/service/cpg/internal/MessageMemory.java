@@ -1,9 +1,9 @@
 package carousel.service.cpg.internal;
 
 import carousel.api.internal.SubsystemLog;
+import carousel.api.internal.os.RegionPool;
+import carousel.api.internal.os.SharedMemory.Region;
 import carousel.api.loop.EventLoop;
-import carousel.api.os.RegionPool;
-import carousel.api.os.SharedMemory.Region;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;

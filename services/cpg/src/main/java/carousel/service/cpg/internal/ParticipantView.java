@@ -4,9 +4,9 @@ import carousel.api.cpg.GroupChange;
 import carousel.api.cpg.GroupChange.Changed;
 import carousel.api.cpg.GroupChange.Reason;
 import carousel.api.cpg.GroupMember;
-import carousel.api.cpg.InternalGroup;
-import carousel.api.cpg.InternalGroupChange;
 import carousel.api.internal.SubsystemLog;
+import carousel.api.internal.cpg.InternalGroup;
+import carousel.api.internal.cpg.InternalGroupChange;
 import java.util.List;
 import org.slf4j.Logger;
 

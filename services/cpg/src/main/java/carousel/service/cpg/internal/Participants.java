@@ -1,7 +1,7 @@
 package carousel.service.cpg.internal;
 
 import carousel.api.cpg.GroupMember;
-import carousel.api.cpg.InternalGroup;
+import carousel.api.internal.cpg.InternalGroup;
 import carousel.api.totem.RingId;
 import java.util.Collection;
 import java.util.HashSet;

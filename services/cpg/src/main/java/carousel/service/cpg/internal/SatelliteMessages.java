@@ -2,7 +2,7 @@ package carousel.service.cpg.internal;
 
 import carousel.api.CorosyncException;
 import carousel.api.CorosyncStatus;
-import carousel.api.cpg.CpgWireFormat;
+import carousel.api.internal.cpg.CpgWireFormat;
 import carousel.api.service.RequestHeader;
 import java.nio.ByteBuffer;
 

@@ -1,11 +1,11 @@
 package carousel.service.cpg.internal;
 
-import carousel.api.cpg.CpgWireFormat;
 import carousel.api.cpg.GroupChange.Reason;
 import carousel.api.cpg.GroupMember;
 import carousel.api.cpg.GroupName;
-import carousel.api.cpg.GroupRelay;
-import carousel.api.cpg.RelayListener;
+import carousel.api.internal.cpg.CpgWireFormat;
+import carousel.api.internal.cpg.GroupRelay;
+import carousel.api.internal.cpg.RelayListener;
 import carousel.api.service.RequestHeader;
 import carousel.api.service.ServiceContext;
 import carousel.api.totem.RingId;
@@ -67,7 +67,6 @@ final class SatelliteRelay implements GroupRelay, DatagramRouter.Satellites {
 
         final SentMessages sent = new SentMessages();
 
-        boolean subscribes;
         boolean isAdmitted;
 
         /** Whether this node has sent the mark that moves the satellite to another parent. */
@@ -122,13 +121,7 @@ final class SatelliteRelay implements GroupRelay, DatagramRouter.Satellites {
 
     @Override
     public void admit(int nodeId, List<ByteBuffer> joins) {
-        admit(nodeId, joins, false);
-    }
-
-    @Override
-    public void admit(int nodeId, List<ByteBuffer> joins, boolean subscribes) {
         Satellite satellite = new Satellite();
-        satellite.subscribes = subscribes;
         for (ByteBuffer join : joins) {
             if (SatelliteMessages.function(join) != CpgMessages.PROCJOIN) {
                 throw SatelliteMessages.invalid("expected a request to join a process group");
@@ -156,11 +149,7 @@ final class SatelliteRelay implements GroupRelay, DatagramRouter.Satellites {
         ServiceContext ring = service.context();
         if (!satellite.isAdmitted && satellite.pendingJoins.isEmpty() && ring != null && ring.isSynchronised()) {
             satellite.isAdmitted = true;
-            if (satellite.subscribes) {
-                feed.add(nodeId, satellite.processes);
-            } else {
-                feed.addForAllGroups(nodeId);
-            }
+            feed.add(nodeId, satellite.processes);
             satellitesChanged();
             sendState(nodeId, List.of());
         }

@@ -10,8 +10,8 @@ import carousel.api.cpg.GroupChange.Reason;
 import carousel.api.cpg.GroupListener;
 import carousel.api.cpg.GroupMember;
 import carousel.api.cpg.GroupName;
-import carousel.api.cpg.InternalGroupListener;
 import carousel.api.cpg.JoinRequest;
+import carousel.api.internal.cpg.InternalGroupListener;
 import carousel.api.loop.EventLoop;
 import carousel.api.service.ServiceContext;
 import carousel.service.cpg.internal.MessageMemory.Block;
@@ -248,7 +248,9 @@ final class Session implements CpgSession {
     @Override
     public CompletableFuture<Void> multicastToObservers(ByteBuffer message) {
         if (!isService()) {
-            return CpgSession.super.multicastToObservers(message);
+            return CompletableFuture.failedFuture(new CorosyncException(
+                    CorosyncStatus.NOT_SUPPORTED,
+                    "Only a participant of an internal group can send to the group's observers."));
         }
         return message.remaining() > Cpg.MAX_ATOMIC_MESSAGE_BYTES
                 ? CompletableFuture.failedFuture(tooBig(message))

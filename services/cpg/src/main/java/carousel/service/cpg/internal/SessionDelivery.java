@@ -1,9 +1,9 @@
 package carousel.service.cpg.internal;
 
-import carousel.api.cpg.FragmentListener;
 import carousel.api.cpg.FragmentType;
 import carousel.api.cpg.GroupMember;
 import carousel.api.internal.SubsystemLog;
+import carousel.api.internal.cpg.FragmentListener;
 import java.nio.ByteBuffer;
 import java.util.Comparator;
 import java.util.List;

@@ -1,7 +1,7 @@
 /**
  * Closed process groups: sessions, groups, and the executive messages of service 2.
  *
- * <p>The rules for internal groups are in docs/protocol/trust.md.
+ * <p>The rules for internal groups are in services/cpg/spec/trust.md.
  */
 @NullMarked
 package carousel.service.cpg.internal;

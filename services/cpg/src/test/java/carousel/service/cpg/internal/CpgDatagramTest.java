@@ -7,13 +7,13 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import carousel.api.cpg.CpgSession;
-import carousel.api.cpg.CpgWireFormat;
 import carousel.api.cpg.DatagramListener;
 import carousel.api.cpg.GroupMember;
 import carousel.api.cpg.JoinRequest;
+import carousel.api.internal.cpg.CpgWireFormat;
+import carousel.api.internal.knet.Knet;
 import carousel.api.knet.Channel;
 import carousel.api.knet.ChannelListener;
-import carousel.api.knet.Knet;
 import carousel.api.service.NodeControl;
 import carousel.itest.doubles.FakeNode;
 import java.nio.ByteBuffer;

@@ -4,7 +4,7 @@ import carousel.api.cpg.CpgSession;
 import carousel.api.cpg.GroupChange.Reason;
 import carousel.api.cpg.GroupListener;
 import carousel.api.cpg.JoinRequest;
-import carousel.api.cpg.RelayListener;
+import carousel.api.internal.cpg.RelayListener;
 import carousel.api.loop.EventLoop;
 import carousel.api.service.NodeControl;
 import carousel.api.service.RequestHeader;
@@ -79,9 +79,6 @@ final class FakeSatellite implements ServiceContext {
     private long ringsAlone;
     int received;
 
-    /** False for a satellite of release 0.7.0. */
-    boolean subscribes = true;
-
     @Nullable
     NodeControl control;
 
@@ -97,7 +94,7 @@ final class FakeSatellite implements ServiceContext {
         carrier.satellites.put(id, this);
         parent = newParent;
         synchronised = false;
-        newParent.service.relay().admit(id, List.copyOf(joins.values()), subscribes);
+        newParent.service.relay().admit(id, List.copyOf(joins.values()));
     }
 
     /** Ends a planned move. */

@@ -7,7 +7,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import carousel.api.CorosyncException;
 import carousel.api.cpg.CpgSession;
+import carousel.api.cpg.GroupChange;
 import carousel.api.cpg.GroupChange.Reason;
+import carousel.api.cpg.GroupListener;
 import carousel.api.cpg.GroupMember;
 import carousel.api.cpg.GroupName;
 import carousel.itest.doubles.Seeds;
@@ -17,9 +19,12 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Random;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.IntPredicate;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 
 /** Satellites that receive only the changes of their own groups, and query the others. */
@@ -33,7 +38,7 @@ class MemberFeedTest {
         final List<FakeSatellite> satellites = new ArrayList<>();
         final Map<FakeSatellite, FakeRing.Node> parents = new HashMap<>();
 
-        Fleet(IntPredicate subscribes) {
+        Fleet() {
             nodes.get(0).service.relay().setListener(carriers.get(0));
             nodes.get(1).service.relay().setListener(carriers.get(1));
             merge();
@@ -42,7 +47,6 @@ class MemberFeedTest {
                 FakeRing.Node loop = ring.node(1001 + i);
                 loops.add(loop);
                 FakeSatellite satellite = new FakeSatellite(1001 + i, loop);
-                satellite.subscribes = subscribes.test(i);
                 satellites.add(satellite);
                 connect(satellite, i % 2);
             }
@@ -65,17 +69,49 @@ class MemberFeedTest {
         }
     }
 
-    private final Fleet fleet = new Fleet(satellite -> true);
+    private final Fleet fleet = new Fleet();
     private final FakeRing ring = fleet.ring;
     private final FakeRing.Node parent = fleet.nodes.get(0);
     private final FakeRing.Node other = fleet.nodes.get(2);
     private final FakeSatellite satellite = fleet.satellites.get(0);
 
-    /** Returns the events of all sessions in a random history, and checks the satellites' queries on the way. */
-    private static List<List<String>> history(int seed, IntPredicate subscribes) {
+    /** Follows a group's members by its joins and leaves alone. */
+    private static final class View implements GroupListener {
+        final List<String> gaps = new ArrayList<>();
+        final Set<GroupMember> members = new TreeSet<>();
+        final GroupName group;
+        final Supplier<FakeRing.Node> ringNode;
+
+        View(String group, Supplier<FakeRing.Node> ringNode) {
+            this.group = GroupName.of(group);
+            this.ringNode = ringNode;
+        }
+
+        @Override
+        public void delivered(GroupMember sender, ByteBuffer message) {
+            if (!members.contains(sender)) {
+                gaps.add("a message from " + sender + ", which is not among " + members);
+            }
+        }
+
+        @Override
+        public void membershipChanged(GroupChange change) {
+            if (members.isEmpty()) { // The first change is the own join.
+                members.addAll(change.members());
+            }
+            change.left().forEach(left -> members.remove(left.member()));
+            change.joined().forEach(joined -> members.add(joined.member()));
+            if (!members.equals(Set.copyOf(change.members()))) {
+                gaps.add("the changes add up to " + members + " in " + change);
+            }
+        }
+    }
+
+    /** Plays a random history, and checks the sessions' views and the satellites' queries on the way. */
+    private static void checkHistory(int seed) {
         Random random = new Random(seed);
-        Fleet fleet = new Fleet(subscribes);
-        List<List<String>> events = new ArrayList<>();
+        Fleet fleet = new Fleet();
+        Map<CpgSession, View> views = new HashMap<>();
         List<CpgSession> sessions = new ArrayList<>();
         for (int step = 0; step < 300; step++) {
             FakeSatellite chosen = fleet.satellites.get(random.nextInt(6));
@@ -83,9 +119,10 @@ class MemberFeedTest {
             String group = "g" + random.nextInt(4);
             switch (random.nextInt(16)) {
                 case 0, 1, 2 -> {
-                    RecordingListener listener = new RecordingListener();
-                    events.add(listener.lines);
-                    sessions.add(random.nextInt(4) == 0 ? node.join(group, listener) : chosen.join(group, listener));
+                    boolean isOnRing = random.nextInt(4) == 0;
+                    View view = new View(group, () -> isOnRing ? node : fleet.parents.getOrDefault(chosen, node));
+                    sessions.add(isOnRing ? node.join(group, view) : chosen.join(group, view));
+                    views.put(sessions.getLast(), view);
                 }
                 case 3, 4, 5, 6 -> {
                     if (!sessions.isEmpty()) {
@@ -123,19 +160,24 @@ class MemberFeedTest {
                     GroupName name = GroupName.of(group);
                     assertEquals(fleet.await(expected.groups()), fleet.await(chosen.service.groups()), "seed " + seed);
                     assertEquals(fleet.await(expected.members(name)), fleet.await(chosen.service.members(name)));
+                    for (CpgSession session : sessions) {
+                        View view = Objects.requireNonNull(views.get(session));
+                        assertEquals(
+                                fleet.await(view.ringNode.get().service.members(view.group)),
+                                List.copyOf(view.members),
+                                "seed " + seed);
+                    }
                 }
             }
         }
         fleet.ring.run();
-        return events;
+        views.values().forEach(view -> assertEquals(List.of(), view.gaps, "seed " + seed));
     }
 
     @Test
-    void membersSeeTheSameEventsAsOnSatellitesThatReceiveAllChanges() {
+    void membersMissNoChangeOfTheirGroups() {
         for (int seed : Seeds.range(1, 300)) {
-            List<List<String>> expected = history(seed, _ -> false);
-            assertEquals(expected, history(seed, _ -> true), "seed " + seed);
-            assertEquals(expected, history(seed, index -> index >= 3), "both releases, seed " + seed);
+            checkHistory(seed);
         }
     }
 
@@ -157,14 +199,6 @@ class MemberFeedTest {
         assertEquals(0, receivedForAJoin("foreign"));
         session.close();
         assertEquals(0, receivedForAJoin("own"));
-    }
-
-    @Test
-    void satelliteOfThePreviousReleaseReceivesAllChanges() {
-        satellite.cut();
-        satellite.subscribes = false;
-        fleet.connect(satellite, 0);
-        assertEquals(1, receivedForAJoin("foreign"));
     }
 
     @Test

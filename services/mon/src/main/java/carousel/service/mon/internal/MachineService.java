@@ -1,7 +1,7 @@
 package carousel.service.mon.internal;
 
 import carousel.api.cmap.Icmap;
-import carousel.api.service.AbstractClusterService;
+import carousel.api.internal.service.AbstractClusterService;
 import carousel.api.service.ServiceContext;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;

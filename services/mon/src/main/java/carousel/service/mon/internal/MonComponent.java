@@ -1,9 +1,9 @@
 package carousel.service.mon.internal;
 
 import carousel.api.cmap.Icmap;
-import carousel.api.diagnosis.ProblemSource;
-import carousel.api.os.HostWatchdog;
-import carousel.api.os.Watchdogs;
+import carousel.api.internal.ServiceReport;
+import carousel.api.internal.os.HostWatchdog;
+import carousel.api.internal.os.Watchdogs;
 import carousel.api.process.ThreadPools;
 import carousel.api.service.ClusterService;
 import java.nio.file.Path;
@@ -102,7 +102,7 @@ public final class MonComponent {
         registrations = List.of(
                 bundle.registerService(ClusterService.class, monitoring, null),
                 bundle.registerService(ClusterService.class, watchdog, null),
-                bundle.registerService(ProblemSource.class, watchdog, null),
+                bundle.registerService(ServiceReport.Source.class, watchdog, null),
                 bundle.registerService(HostWatchdog.class, watchdog, null));
     }
 

@@ -1,13 +1,13 @@
 package carousel.service.mon.internal;
 
-import carousel.api.diagnosis.Problem;
-import carousel.api.log.Priority;
+import carousel.api.internal.diagnosis.Problem;
+import carousel.api.internal.log.Priority;
+import carousel.api.internal.os.HostWatchdog;
+import carousel.api.internal.os.Watchdogs;
+import carousel.api.internal.os.Watchdogs.Watchdog;
 import carousel.api.loop.EventLoop;
 import carousel.api.loop.LoopTimer;
 import carousel.api.os.FileErrors;
-import carousel.api.os.HostWatchdog;
-import carousel.api.os.Watchdogs;
-import carousel.api.os.Watchdogs.Watchdog;
 import java.io.IOException;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;

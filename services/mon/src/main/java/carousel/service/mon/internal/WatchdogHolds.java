@@ -1,6 +1,6 @@
 package carousel.service.mon.internal;
 
-import carousel.api.os.HostWatchdog;
+import carousel.api.internal.os.HostWatchdog;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;

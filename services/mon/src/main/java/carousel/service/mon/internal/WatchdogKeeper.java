@@ -1,10 +1,10 @@
 package carousel.service.mon.internal;
 
+import carousel.api.internal.os.Watchdogs.Keeper;
+import carousel.api.internal.os.Watchdogs.Watchdog;
 import carousel.api.loop.EventLoop;
 import carousel.api.loop.LoopTimer;
 import carousel.api.os.FileErrors;
-import carousel.api.os.Watchdogs.Keeper;
-import carousel.api.os.Watchdogs.Watchdog;
 import carousel.common.bundle.BundleFiles;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -17,7 +17,13 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Runs the keeper, a process that shares the open device and outlives the node. Linux allows only one open of a
- * watchdog, so no other program can postpone the reset meanwhile. See docs/protocol/host-failures.md.
+ * watchdog, so no other program can postpone the reset meanwhile, as systemd would by ten minutes at each reboot.
+ *
+ * <p>The keeper sends no keepalives, and the node grants no first hold until the keeper is ready. The keeper has its
+ * own scope without default dependencies, so it survives a kill of the node's cgroup and the stop of all units. Across
+ * a restart of the bundle, the old descriptor and keeper stay until the last hold is released. If both processes are
+ * killed, the host still resets in time, unless a shutdown or another program takes the device.
+ * {@code itests/softdog/run} tests these resets in User Mode Linux.
  *
  * <p>Call all methods on the event loop, except {@link #protects}, {@link #failure} and {@link #kill}.
  */

@@ -1,9 +1,9 @@
 package carousel.service.mon.internal;
 
-import carousel.api.diagnosis.Problem;
-import carousel.api.diagnosis.Problem.Severity;
+import carousel.api.internal.diagnosis.Problem;
+import carousel.api.internal.diagnosis.Problem.Severity;
+import carousel.api.internal.os.SystemCallException;
 import carousel.api.os.FileErrors;
-import carousel.api.os.SystemCallException;
 
 /** The watchdog's entries in the list of problems. The log uses the same sentences. */
 final class WatchdogProblems {

@@ -3,13 +3,13 @@ package carousel.service.mon.internal;
 import carousel.api.cmap.CmapEvent;
 import carousel.api.cmap.CmapTrack;
 import carousel.api.cmap.Icmap;
-import carousel.api.diagnosis.Problem;
-import carousel.api.diagnosis.ProblemSource;
-import carousel.api.log.Priority;
+import carousel.api.internal.ServiceReport;
+import carousel.api.internal.diagnosis.Problem;
+import carousel.api.internal.log.Priority;
+import carousel.api.internal.os.HostWatchdog;
+import carousel.api.internal.os.Watchdogs;
+import carousel.api.internal.service.NodeFailureListener;
 import carousel.api.loop.EventLoop;
-import carousel.api.os.HostWatchdog;
-import carousel.api.os.Watchdogs;
-import carousel.api.service.NodeFailureListener;
 import carousel.api.service.ServiceContext;
 import java.io.IOException;
 import java.util.EnumSet;
@@ -19,7 +19,6 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -31,7 +30,7 @@ import org.slf4j.LoggerFactory;
  * Corosync's watchdog service (id 7). Sends keepalives to a watchdog device while the event loop runs and no resource
  * has failed, and performs the {@code recovery} action of a failed resource (services reference 8).
  */
-final class WatchdogService extends MachineService implements NodeFailureListener, HostWatchdog, ProblemSource {
+final class WatchdogService extends MachineService implements NodeFailureListener, HostWatchdog, ServiceReport.Source {
     private static final Logger LOG = LoggerFactory.getLogger("WD");
     private static final int SERVICE_ID = 7;
     private static final String PREFIX = "resources.";
@@ -203,13 +202,13 @@ final class WatchdogService extends MachineService implements NodeFailureListene
     }
 
     @Override
-    public CompletionStage<List<Problem>> problems() {
+    public CompletableFuture<ServiceReport> report(ServiceReport.Query query) {
         WatchdogDevice started = device;
         Problem problem = started == null ? missingSystem : started.problem();
         if (process.expiry().get() != null && (started == null || started.isOpen())) {
             problem = WatchdogProblems.resetPending("the node or a monitored resource has failed");
         }
-        return CompletableFuture.completedFuture(problem == null ? List.of() : List.of(problem));
+        return CompletableFuture.completedFuture(ServiceReport.of(problem == null ? List.of() : List.of(problem)));
     }
 
     @Override

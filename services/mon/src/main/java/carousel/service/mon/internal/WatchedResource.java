@@ -2,7 +2,7 @@ package carousel.service.mon.internal;
 
 import carousel.api.cmap.CmapValue;
 import carousel.api.cmap.Icmap;
-import carousel.api.log.Priority;
+import carousel.api.internal.log.Priority;
 import carousel.api.loop.EventLoop;
 import carousel.api.loop.LoopTimer;
 import java.util.Set;

@@ -1,6 +1,6 @@
 package carousel.service.mon.internal;
 
-import carousel.api.os.Watchdogs;
+import carousel.api.internal.os.Watchdogs;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

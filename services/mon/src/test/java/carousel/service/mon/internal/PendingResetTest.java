@@ -5,12 +5,13 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import carousel.api.cmap.CmapValue;
-import carousel.api.diagnosis.Problem;
-import carousel.api.os.HostWatchdog.Hold;
-import carousel.api.os.SystemCallException;
-import carousel.api.os.Watchdogs.Keeper;
+import carousel.api.internal.diagnosis.Problem;
+import carousel.api.internal.os.HostWatchdog.Hold;
+import carousel.api.internal.os.SystemCallException;
+import carousel.api.internal.os.Watchdogs.Keeper;
 import carousel.itest.doubles.FakeIcmap;
 import carousel.itest.doubles.FakeNode;
+import carousel.itest.doubles.Reports;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -50,13 +51,13 @@ class PendingResetTest {
     }
 
     private static Problem assertProblem(String kind, WatchdogService service) {
-        List<Problem> problems = service.problems().toCompletableFuture().join();
+        List<Problem> problems = Reports.problemsOf(service);
         assertEquals(List.of(kind), problems.stream().map(Problem::kind).toList());
         return problems.get(0);
     }
 
     private static void assertProtects(WatchdogService service) {
-        assertEquals(List.of(), service.problems().toCompletableFuture().join());
+        assertEquals(List.of(), Reports.problemsOf(service));
         assertTrue(service.resetMillis() > 0);
         assertFalse(service.isArming());
     }

@@ -5,9 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import carousel.api.cmap.CmapValue;
-import carousel.api.os.HostWatchdog;
+import carousel.api.internal.os.HostWatchdog;
 import carousel.itest.doubles.FakeIcmap;
 import carousel.itest.doubles.FakeNode;
+import carousel.itest.doubles.Reports;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -305,8 +306,7 @@ class WatchdogServiceTest {
         node.loop.advanceMillis(6000);
         assertFalse(sendsKeepalives());
         assertEquals(
-                "watchdog_reset_pending",
-                service.problems().toCompletableFuture().join().get(0).kind());
+                "watchdog_reset_pending", Reports.problemsOf(service).get(0).kind());
     }
 
     @Test

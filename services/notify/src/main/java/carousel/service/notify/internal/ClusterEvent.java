@@ -1,8 +1,8 @@
 package carousel.service.notify.internal;
 
-import carousel.api.diagnosis.Finding;
-import carousel.api.diagnosis.Problem;
-import carousel.api.diagnosis.ProblemChange;
+import carousel.api.internal.diagnosis.Finding;
+import carousel.api.internal.diagnosis.Problem;
+import carousel.api.internal.diagnosis.ProblemChange;
 import carousel.text.Printable;
 import java.util.LinkedHashMap;
 import java.util.Map;

@@ -15,7 +15,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Sends the D-Bus signals of {@code corosync-notifyd}. Link changes have their own signal name, whereas {@code
- * corosync-notifyd} sends them as quorum changes.
+ * corosync-notifyd} sends them as quorum changes. The signals have no time or sequence number, because further
+ * arguments would break listeners.
  */
 final class DbusReceiver implements NotificationReceiver {
     private static final Logger LOG = LoggerFactory.getLogger("NOTIFY");

@@ -1,7 +1,7 @@
 package carousel.service.notify.internal;
 
-import carousel.api.diagnosis.Diagnosis;
-import carousel.api.diagnosis.Finding;
+import carousel.api.internal.diagnosis.Diagnosis;
+import carousel.api.internal.diagnosis.Finding;
 import carousel.api.totem.NodeFault;
 import java.util.ArrayList;
 import java.util.HashSet;

@@ -1,6 +1,6 @@
 package carousel.service.notify.internal;
 
-import carousel.api.diagnosis.Diagnosis;
+import carousel.api.internal.diagnosis.Diagnosis;
 import carousel.api.node.Node;
 import carousel.api.process.DaemonThreads;
 import java.time.Instant;

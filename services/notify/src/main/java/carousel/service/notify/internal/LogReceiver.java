@@ -1,6 +1,6 @@
 package carousel.service.notify.internal;
 
-import carousel.api.log.Priority;
+import carousel.api.internal.log.Priority;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -2,7 +2,7 @@ package carousel.service.notify.internal;
 
 import carousel.api.cmap.Cmap;
 import carousel.api.config.ClusterConfiguration;
-import carousel.api.diagnosis.ProblemListener;
+import carousel.api.internal.diagnosis.ProblemListener;
 import carousel.api.node.Node;
 import carousel.api.process.DaemonThreads;
 import carousel.api.process.ThreadPools;
@@ -57,7 +57,7 @@ public final class NotifyComponent {
     private static final Map<String, AtomicLong> SEQUENCES = new ConcurrentHashMap<>();
 
     /** @param kind the name of the receiver in the settings */
-    private record Subscription(String kind, String name, DeliveryQueue outbox) {}
+    private record Subscription(ReceiverKind kind, String name, DeliveryQueue outbox) {}
 
     private final BundleContext context;
     private final Node node;
@@ -189,33 +189,34 @@ public final class NotifyComponent {
 
     private void subscribeReceivers(LocalNode local) {
         if (settings.isLogged()) {
-            subscribe("log", "", new LogReceiver());
+            subscribe(ReceiverKind.LOG, "", new LogReceiver());
         }
         if (settings.isPrinted()) {
-            subscribe("stdout", "", new OutputReceiver());
+            subscribe(ReceiverKind.STDOUT, "", new OutputReceiver());
         }
         if (settings.hasTraps()) {
             for (NotifySettings.Manager manager :
                     new LinkedHashSet<>(settings.snmp().managers())) {
                 subscribe(
-                        "snmp",
+                        ReceiverKind.SNMP,
                         " " + manager.host() + ":" + manager.port(),
                         new SnmpReceiver(local, manager, settings.snmp(), engineBoots));
             }
         }
         if (!settings.dbus().isEmpty()) {
-            subscribe("dbus", "", new DbusReceiver(settings.dbus().equals("system") ? "" : settings.dbus()));
+            subscribe(ReceiverKind.DBUS, "", new DbusReceiver(settings.dbus().equals("system") ? "" : settings.dbus()));
         }
         if (settings.webhook() != null) {
-            subscribe("webhook", "", new WebhookReceiver(settings.webhook(), settings.secret()));
+            subscribe(ReceiverKind.WEBHOOK, "", new WebhookReceiver(settings.webhook(), settings.secret()));
         }
         if (!settings.command().isEmpty()) {
-            subscribe("command", "", new CommandReceiver(settings.command(), CommandReceiver.DEFAULT_TIMEOUT));
+            subscribe(
+                    ReceiverKind.COMMAND, "", new CommandReceiver(settings.command(), CommandReceiver.DEFAULT_TIMEOUT));
         }
     }
 
-    private void subscribe(String kind, String nameSuffix, NotificationReceiver receiver) {
-        String name = kind + nameSuffix;
+    private void subscribe(ReceiverKind kind, String nameSuffix, NotificationReceiver receiver) {
+        String name = kind.label() + nameSuffix;
         AtomicLong sequence = SEQUENCES.computeIfAbsent(name, key -> new AtomicLong());
         DeliveryQueue outbox =
                 new DeliveryQueue(name, receiver, sequence::incrementAndGet, DeliveryQueue.Timing.DEFAULT, LOG);

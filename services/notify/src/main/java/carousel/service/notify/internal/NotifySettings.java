@@ -6,8 +6,8 @@ import java.net.URI;
 import java.net.URISyntaxException;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.EnumMap;
 import java.util.EnumSet;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * @param webhook the URL that events are posted to, null for none
  * @param secret signs the posted events, empty for none
  * @param command the program that is run for each event, empty for none
- * @param events the selected event types, for each of {@link #RECEIVERS}
+ * @param events the selected event types, for each kind of receiver
  * @param looksUpNames whether the addresses of members are resolved to host names
  * @param problems a message for each mistake in the file, without secrets; the other settings still apply
  */
@@ -36,7 +36,7 @@ record NotifySettings(
         @Nullable URI webhook,
         String secret,
         String command,
-        Map<String, Set<EventType>> events,
+        Map<ReceiverKind, Set<EventType>> events,
         boolean looksUpNames,
         List<String> problems) {
     static final String PID = "carousel.notify";
@@ -50,17 +50,8 @@ record NotifySettings(
     /** Each manager has its own queue. */
     private static final int MAX_MANAGERS = 32;
 
-    private static final List<String> RECEIVERS = List.of("log", "stdout", "snmp", "dbus", "webhook", "command");
-
-    /**
-     * The receivers whose consumers expect the formats of {@code corosync-notifyd}. They get another type only if their
-     * own key names it.
-     */
-    private static final List<String> NOTIFYD_RECEIVERS = List.of("stdout", "dbus");
-
     private static final List<String> KEYS = Stream.concat(
-                    RECEIVERS.stream().map(receiver -> receiver + "." + NotifyKeys.EVENTS.name()),
-                    NotifyKeys.TABLE.names().stream())
+                    Stream.of(ReceiverKind.values()).map(ReceiverKind::eventsKey), NotifyKeys.TABLE.names().stream())
             .toList();
 
     /** A destination for SNMP traps. */
@@ -106,20 +97,20 @@ record NotifySettings(
                 problems);
     }
 
-    /** Returns whether a kind of receiver, such as {@code webhook}, gets events of this type. */
-    boolean selects(String receiver, EventType type) {
+    /** Returns whether a kind of receiver gets events of this type. */
+    boolean selects(ReceiverKind receiver, EventType type) {
         // SNMP gets no application events: COROSYNC-MIB defines a trap for them, but corosync-notifyd never sends it.
         return events.getOrDefault(receiver, Set.of()).contains(type)
-                && (!receiver.equals("snmp") || (type.isOfNotifyd() && type != EventType.APPLICATION));
+                && (receiver != ReceiverKind.SNMP || (type.isOfNotifyd() && type != EventType.APPLICATION));
     }
 
-    private static Map<String, Set<EventType>> events(ValueReader<?> values, List<String> problems) {
+    private static Map<ReceiverKind, Set<EventType>> events(ValueReader<?> values, List<String> problems) {
         Set<EventType> common = types(values, NotifyKeys.EVENTS.name(), EnumSet.allOf(EventType.class), problems);
-        Map<String, Set<EventType>> events = new HashMap<>();
-        for (String receiver : RECEIVERS) {
+        Map<ReceiverKind, Set<EventType>> events = new EnumMap<>(ReceiverKind.class);
+        for (ReceiverKind receiver : ReceiverKind.values()) {
             Set<EventType> defaults = EnumSet.copyOf(common);
-            defaults.removeIf(type -> !type.isOfNotifyd() && NOTIFYD_RECEIVERS.contains(receiver));
-            events.put(receiver, types(values, receiver + "." + NotifyKeys.EVENTS.name(), defaults, problems));
+            defaults.removeIf(type -> !type.isOfNotifyd() && receiver.isOfNotifyd());
+            events.put(receiver, types(values, receiver.eventsKey(), defaults, problems));
         }
         return events;
     }

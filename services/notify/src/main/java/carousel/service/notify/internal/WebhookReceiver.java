@@ -2,7 +2,7 @@ package carousel.service.notify.internal;
 
 import carousel.api.process.ThreadPools;
 import carousel.service.notify.internal.DeliveryException.Kind;
-import carousel.text.Json;
+import carousel.text.json.Json;
 import carousel.text.net.UrlCredentials;
 import java.io.IOException;
 import java.io.InputStream;

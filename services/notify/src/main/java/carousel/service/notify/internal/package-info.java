@@ -1,4 +1,4 @@
-/** Notifies administrators and external programs of cluster events. The rules are in docs/protocol/notifications.md. */
+/** Notifies administrators and external programs of cluster events. The manual is docs/features/notifications.md. */
 @NullMarked
 package carousel.service.notify.internal;
 

@@ -2,7 +2,7 @@ package carousel.service.notify.internal;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import carousel.api.diagnosis.Diagnosis;
+import carousel.api.internal.diagnosis.Diagnosis;
 import carousel.api.knet.ConnectivityView;
 import carousel.api.totem.FailoverStatus;
 import carousel.api.totem.NodeFault;

@@ -35,7 +35,7 @@ class NotifySettingsTest {
         assertTrue(settings.hasTraps());
     }
 
-    private static List<EventType> selected(NotifySettings settings, String receiver) {
+    private static List<EventType> selected(NotifySettings settings, ReceiverKind receiver) {
         return Stream.of(EventType.values())
                 .filter(type -> settings.selects(receiver, type))
                 .toList();
@@ -45,26 +45,26 @@ class NotifySettingsTest {
     void eachReceiverSelectsEventTypes() {
         NotifySettings settings = NotifySettings.of(
                 Map.of("events", "node, quorum", "webhook.events", "link application", "command.events", "link qorum"));
-        assertEquals(List.of(EventType.NODE, EventType.QUORUM), selected(settings, "log"));
-        assertEquals(List.of(EventType.LINK, EventType.APPLICATION), selected(settings, "webhook"));
-        assertEquals(List.of(EventType.NODE, EventType.QUORUM), selected(settings, "command"));
+        assertEquals(List.of(EventType.NODE, EventType.QUORUM), selected(settings, ReceiverKind.LOG));
+        assertEquals(List.of(EventType.LINK, EventType.APPLICATION), selected(settings, ReceiverKind.WEBHOOK));
+        assertEquals(List.of(EventType.NODE, EventType.QUORUM), selected(settings, ReceiverKind.COMMAND));
         assertEquals(
                 List.of("command.events is ignored because it has \"qorum\", expected node, quorum, link,"
                         + " application, fault, floating, singleton, problem"),
                 settings.problems());
 
         NotifySettings defaults = NotifySettings.of(Map.of());
-        assertEquals(List.of(EventType.values()), selected(defaults, "command"));
-        assertEquals(List.of(EventType.NODE, EventType.QUORUM, EventType.LINK), selected(defaults, "snmp"));
+        assertEquals(List.of(EventType.values()), selected(defaults, ReceiverKind.COMMAND));
+        assertEquals(List.of(EventType.NODE, EventType.QUORUM, EventType.LINK), selected(defaults, ReceiverKind.SNMP));
     }
 
     @Test
     void receiversOfNotifydGetOtherTypesOnlyIfTheirOwnKeyNamesThem() {
         NotifySettings settings = NotifySettings.of(
                 Map.of("events", "node problem", "dbus.events", "singleton problem", "snmp.events", "link problem"));
-        assertEquals(List.of(EventType.NODE), selected(settings, "stdout"));
-        assertEquals(List.of(EventType.SINGLETON, EventType.PROBLEM), selected(settings, "dbus"));
-        assertEquals(List.of(EventType.LINK), selected(settings, "snmp"));
+        assertEquals(List.of(EventType.NODE), selected(settings, ReceiverKind.STDOUT));
+        assertEquals(List.of(EventType.SINGLETON, EventType.PROBLEM), selected(settings, ReceiverKind.DBUS));
+        assertEquals(List.of(EventType.LINK), selected(settings, ReceiverKind.SNMP));
     }
 
     @ParameterizedTest

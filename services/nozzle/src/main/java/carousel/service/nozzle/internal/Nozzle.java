@@ -1,8 +1,8 @@
 package carousel.service.nozzle.internal;
 
+import carousel.api.internal.os.VirtualInterfaces;
+import carousel.api.internal.os.VirtualInterfaces.VirtualInterface;
 import carousel.api.loop.EventLoop;
-import carousel.api.os.VirtualInterfaces;
-import carousel.api.os.VirtualInterfaces.VirtualInterface;
 import carousel.api.process.DaemonThreads;
 import carousel.loop.PacketBatches;
 import java.io.IOException;

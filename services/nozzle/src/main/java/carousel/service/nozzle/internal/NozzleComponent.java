@@ -1,6 +1,6 @@
 package carousel.service.nozzle.internal;
 
-import carousel.api.os.VirtualInterfaces;
+import carousel.api.internal.os.VirtualInterfaces;
 import carousel.api.process.ThreadPools;
 import carousel.api.service.ClusterService;
 import java.util.concurrent.ExecutorService;

@@ -2,13 +2,13 @@ package carousel.service.nozzle.internal;
 
 import carousel.api.config.ClusterConfiguration;
 import carousel.api.config.ReloadPlan;
+import carousel.api.internal.os.VirtualInterfaces;
+import carousel.api.internal.service.AbstractClusterService;
+import carousel.api.internal.service.LocalService;
 import carousel.api.knet.Channel;
 import carousel.api.loop.EventLoop;
 import carousel.api.loop.LoopTimer;
-import carousel.api.os.VirtualInterfaces;
 import carousel.api.process.ThreadStartException;
-import carousel.api.service.AbstractClusterService;
-import carousel.api.service.LocalService;
 import carousel.api.service.ServiceContext;
 import java.io.IOException;
 import java.nio.ByteBuffer;

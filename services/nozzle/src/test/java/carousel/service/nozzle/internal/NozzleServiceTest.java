@@ -6,9 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import carousel.api.config.ClusterConfiguration;
+import carousel.api.internal.os.VirtualInterfaces;
 import carousel.api.knet.Channel;
 import carousel.api.knet.ChannelListener;
-import carousel.api.os.VirtualInterfaces;
 import carousel.itest.doubles.FakeNode;
 import carousel.itest.doubles.KeyOnlyConfiguration;
 import java.io.IOException;

@@ -2,7 +2,7 @@ package carousel.service.quorum.internal;
 
 import carousel.api.config.QuorumConfiguration.TieBreakerNode;
 import carousel.api.internal.SubsystemLog;
-import carousel.api.log.Priority;
+import carousel.api.internal.log.Priority;
 import carousel.api.quorum.NodeVotes;
 import carousel.api.totem.RingId;
 import java.util.ArrayList;

@@ -1,8 +1,8 @@
 package carousel.service.quorum.internal;
 
 import carousel.api.internal.SubsystemLog;
-import carousel.api.log.Priority;
-import carousel.api.service.GroupService;
+import carousel.api.internal.log.Priority;
+import carousel.api.internal.service.GroupService;
 import carousel.api.totem.RingId;
 import carousel.service.quorum.internal.YkdState.Session;
 import java.nio.ByteBuffer;

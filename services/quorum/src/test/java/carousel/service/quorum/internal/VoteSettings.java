@@ -10,6 +10,7 @@ import carousel.api.config.SystemConfiguration;
 import carousel.api.knet.KnetSettings;
 import carousel.api.totem.TotemSettings;
 import java.nio.file.Path;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -130,7 +131,8 @@ final class VoteSettings {
                 KnetSettings.defaults(nodeId),
                 new TreeMap<>(),
                 nodeVotes.keySet().stream()
-                        .map(id -> new NodeConfiguration(id, "node" + id, new TreeMap<>()))
+                        .map(id ->
+                                new NodeConfiguration(id, "node" + id, new TreeMap<>(), Collections.emptySortedMap()))
                         .toList(),
                 0,
                 Path.of("state"),

@@ -1,7 +1,7 @@
 package carousel.satellite.link;
 
 import carousel.api.cpg.Cpg;
-import carousel.api.cpg.CpgWireFormat;
+import carousel.api.internal.cpg.CpgWireFormat;
 import carousel.api.service.RequestHeader;
 import io.netty.buffer.ByteBuf;
 import java.nio.ByteBuffer;

@@ -18,11 +18,11 @@ import java.util.List;
  *                                     <--  Rejection, or SatelliteHello, its processes' joins (Multicast), Ready
  * Ring, Delivered (members), RingDone -->  (once the ring knows those processes, and for each new ring)
  * Delivered, Quorum, Membership       -->
- * Changes                             -->  (if the satellite's greeting has at least CHANGES_VERSION)
- * Messages                            -->  (if the satellite's greeting has at least MESSAGES_VERSION)
+ * Changes                             -->
+ * Messages                            -->
  *                                     <--  Multicast, Request
  * Response, MapChange                 -->
- * Datagram                            <->  Datagram (if both greetings have at least DATAGRAM_VERSION)
+ * Datagram                            <->  Datagram (if the parent's greeting has at least DATAGRAM_VERSION)
  * Ping                                <->  Ping (when the connection has been idle for a while)
  *                                     <--  RenewalRequest (and then a {@link Switchover})
  * </pre>
@@ -42,23 +42,21 @@ import java.util.List;
  * </pre>
  */
 public sealed interface Frame {
-    /** The protocol version. Peers with a lower version are rejected. Higher versions may only add to the protocol. */
-    int VERSION = 2;
+    /** The version of a parent whose ring carries no datagrams. A higher version may only add to the protocol. */
+    int PARENT_VERSION = 2;
 
-    /** The version that adds {@link Datagram}. A parent announces it only if its ring's transport carries datagrams. */
+    /** The version of a parent that forwards {@link Datagram}s. */
     int DATAGRAM_VERSION = 3;
 
-    /** The version that adds {@link Changes}, and in which a satellite receives only those of its own groups. */
-    int CHANGES_VERSION = 4;
+    /** The version of a satellite. */
+    int SATELLITE_VERSION = 7;
 
-    /** The version of a satellite that adds {@link Replacement} and {@link Switch}. */
-    int SWITCH_VERSION = 5;
-
-    /** The version of a satellite that adds {@link Messages}. */
-    int MESSAGES_VERSION = 6;
-
-    /** The version of a satellite that adds {@link Offer}, {@link Move}, {@link Stay} and {@link Moved}. */
-    int MOVE_VERSION = 7;
+    /**
+     * For nodes of 0.8.0: the version of their satellites, which lack {@link Offer}, {@link Move}, {@link Stay} and
+     * {@link Moved}. Such a satellite reads an offer as a {@link Probe} and returns it, and a parent of 0.8.0 sends a
+     * probe instead of an offer. With either, a move closes the connection, and the satellite connects again.
+     */
+    int MIN_SATELLITE_VERSION = 6;
 
     /**
      * The parent's greeting.
@@ -85,17 +83,9 @@ public sealed interface Frame {
     /**
      * The satellite's response to {@link ParentHello}.
      *
-     * @param release empty if it is unknown. Release 0.7.0 neither sends nor reads it
+     * @param release empty if it is unknown
      */
-    record SatelliteHello(int version, String cluster, int nodeId, String name, String release) implements Frame {
-        /** Stands for the release of a satellite that sends none. */
-        public static final String EARLIER_RELEASE = "0.7.0 or older";
-
-        /** Creates a greeting with an unknown release. */
-        public SatelliteHello(int version, String cluster, int nodeId, String name) {
-            this(version, cluster, nodeId, name, "");
-        }
-    }
+    record SatelliteHello(int version, String cluster, int nodeId, String name, String release) implements Frame {}
 
     /** Rejects the connection with an error message. The sender then closes it. */
     record Rejection(String reason) implements Frame {}
@@ -130,16 +120,16 @@ public sealed interface Frame {
     /** A keepalive. */
     record Ping() implements Frame {}
 
-    /** Sets how long the satellite waits for input from its parent. Release 0.7.0 reads it as a {@link Ping}. */
+    /** Sets how long the satellite waits for input from its parent. */
     record IdleTimeout(long millis) implements Frame {}
 
-    /** Asks the parent to replace the connection. Release 0.7.0 reads it as a {@link Ping}. */
+    /** Asks the parent to replace the connection. */
     record RenewalRequest() implements Frame {}
 
     /** Confirms that a standby connection works. It responds to {@link Offer} and {@link Replacement}. */
     record Probe() implements Frame {}
 
-    /** Offers a standby connection for a move. Release 0.8.0 reads it as a {@link Probe}, which it returns. */
+    /** Offers a standby connection for a move. */
     record Offer(ParentHello hello) implements Frame {}
 
     /** Asks the satellite to move to a parent. The satellite returns it as its last frame for the old parent. */

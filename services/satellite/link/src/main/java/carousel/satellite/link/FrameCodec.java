@@ -41,7 +41,7 @@ public final class FrameCodec {
     private static final int STAY = 23;
     private static final int MOVED = 24;
 
-    // These kinds follow the kind PING. Release 0.7.0 ignores the rest of a keepalive, but rejects an unknown kind.
+    // These kinds follow the kind PING. A receiver takes an unknown one for a keepalive.
     private static final int PING_IDLE_TIMEOUT = 1;
     private static final int PING_RENEWAL_REQUEST = 2;
     private static final int PING_PROBE = 3;
@@ -180,11 +180,7 @@ public final class FrameCodec {
             case PARENT_HELLO -> parentHello(in);
             case SATELLITE_HELLO ->
                 new Frame.SatelliteHello(
-                        in.readInt(),
-                        FrameFields.text(in),
-                        in.readInt(),
-                        FrameFields.text(in),
-                        in.isReadable() ? FrameFields.text(in) : Frame.SatelliteHello.EARLIER_RELEASE);
+                        in.readInt(), FrameFields.text(in), in.readInt(), FrameFields.text(in), FrameFields.text(in));
             case REJECTION -> new Frame.Rejection(FrameFields.text(in));
             case STANDBY -> new Frame.Standby();
             case REPLACEMENT -> new Frame.Replacement(in.readInt(), in.readInt());

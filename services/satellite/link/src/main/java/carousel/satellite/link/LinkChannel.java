@@ -1,6 +1,6 @@
 package carousel.satellite.link;
 
-import carousel.api.totem.Totem;
+import carousel.api.internal.totem.Totem;
 import carousel.common.log.Futures;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;

@@ -1,7 +1,7 @@
 package carousel.satellite.link;
 
 import carousel.api.config.ClusterConfiguration;
-import carousel.api.diagnosis.Problem;
+import carousel.api.internal.diagnosis.Problem;
 import carousel.api.loop.EventLoop;
 import carousel.api.loop.LoopTimer;
 import carousel.api.process.ThreadPools;

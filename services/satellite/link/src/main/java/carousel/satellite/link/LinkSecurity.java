@@ -2,11 +2,11 @@ package carousel.satellite.link;
 
 import carousel.api.config.ClusterConfiguration;
 import carousel.api.crypto.ClusterSecret;
+import carousel.common.certificate.KeyFiles;
 import carousel.satellite.link.pem.Certificates;
 import carousel.satellite.link.pem.HostNames;
 import carousel.satellite.link.pem.OwnCertificate;
 import carousel.tls.ClusterTls;
-import carousel.tls.KeyFiles;
 import io.netty.handler.ssl.SslHandler;
 import java.io.IOException;
 import java.net.InetSocketAddress;

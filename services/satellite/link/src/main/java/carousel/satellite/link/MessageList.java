@@ -1,6 +1,6 @@
 package carousel.satellite.link;
 
-import carousel.api.cpg.CpgWireFormat;
+import carousel.api.internal.cpg.CpgWireFormat;
 import carousel.api.service.RequestHeader;
 import io.netty.buffer.ByteBuf;
 import java.nio.ByteBuffer;

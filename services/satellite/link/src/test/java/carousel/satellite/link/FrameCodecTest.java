@@ -65,7 +65,7 @@ class FrameCodecTest {
         return Stream.of(
                         Stream.of(
                                 new Frame.ParentHello(1, "cluster", 2, 1001, true, RING, List.of(1, 2)),
-                                new Frame.SatelliteHello(1, "cluster", 1001, "edge"),
+                                new Frame.SatelliteHello(1, "cluster", 1001, "edge", ""),
                                 new Frame.Offer(new Frame.ParentHello(3, "cluster", 2, 1001, true, RING, List.of(2))),
                                 new Frame.Move(2),
                                 new Frame.Stay(),
@@ -139,17 +139,10 @@ class FrameCodecTest {
     }
 
     @Test
-    void greetingCarriesTheReleaseAfterTheFieldsOfRelease070() {
-        Frame.SatelliteHello hello = new Frame.SatelliteHello(3, "c", 1001, "edge", "0.8.0");
+    void greetingCarriesTheRelease() {
+        Frame.SatelliteHello hello = new Frame.SatelliteHello(Frame.MIN_SATELLITE_VERSION, "c", 1001, "edge", "0.8.0");
         ByteBuf bytes = Unpooled.buffer();
         FrameCodec.append(bytes, hello);
-        bytes.skipBytes(FrameCodec.LENGTH_BYTES);
-        ByteBuf release = Unpooled.buffer();
-        FrameFields.putText(release, "0.8.0");
-
-        assertEquals(hello, FrameCodec.decode(bytes.slice()));
-        assertEquals(
-                new Frame.SatelliteHello(3, "c", 1001, "edge", "0.7.0 or older"),
-                FrameCodec.decode(bytes.readSlice(bytes.readableBytes() - release.readableBytes())));
+        assertEquals(hello, FrameCodec.decode(bytes.skipBytes(FrameCodec.LENGTH_BYTES)));
     }
 }

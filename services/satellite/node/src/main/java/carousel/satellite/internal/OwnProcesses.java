@@ -1,6 +1,6 @@
 package carousel.satellite.internal;
 
-import carousel.api.cpg.CpgWireFormat;
+import carousel.api.internal.cpg.CpgWireFormat;
 import carousel.api.service.RequestHeader;
 import java.nio.ByteBuffer;
 import java.util.LinkedHashMap;

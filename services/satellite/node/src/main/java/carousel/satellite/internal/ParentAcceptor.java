@@ -1,6 +1,6 @@
 package carousel.satellite.internal;
 
-import carousel.api.config.AddressText;
+import carousel.api.internal.config.AddressText;
 import carousel.api.loop.EventLoop;
 import carousel.common.log.Futures;
 import carousel.loop.NettyEventLoop;
@@ -254,7 +254,7 @@ final class ParentAcceptor implements LinkChannel.Listener {
                 oldest.reject("the satellite has too many spare connections");
             }
         } else if (frame instanceof Frame.Probe && standbys.contains(channel)) {
-            channel.send(frame); // A parent of release 0.8.0 prepares a move in this way.
+            channel.send(frame); // see Frame.MIN_SATELLITE_VERSION
         } else if (frame instanceof Frame.Offer offer && standbys.contains(channel)) {
             offered(channel, offer.hello());
         } else if (frame instanceof Frame.Moved && move.isNext(channel)) {
@@ -283,7 +283,7 @@ final class ParentAcceptor implements LinkChannel.Listener {
 
     private void greet(LinkChannel channel) {
         channel.send(new Frame.SatelliteHello(
-                Frame.MOVE_VERSION, identity.cluster(), identity.nodeId(), identity.name(), identity.release()));
+                Frame.SATELLITE_VERSION, identity.cluster(), identity.nodeId(), identity.name(), identity.release()));
         active = channel;
     }
 
@@ -327,8 +327,8 @@ final class ParentAcceptor implements LinkChannel.Listener {
 
     /** Returns how the parent's configuration contradicts this satellite's, or null if it does not. */
     private @Nullable String mismatch(Frame.ParentHello hello) {
-        if (hello.version() < Frame.VERSION) {
-            return "it uses protocol version " + hello.version() + ", expected " + Frame.VERSION + " or higher";
+        if (hello.version() < Frame.PARENT_VERSION) {
+            return "it uses protocol version " + hello.version() + ", expected " + Frame.PARENT_VERSION + " or higher";
         }
         if (!hello.cluster().equals(identity.cluster())) {
             return "it belongs to cluster \"" + PeerText.printable(hello.cluster()) + "\", expected \""

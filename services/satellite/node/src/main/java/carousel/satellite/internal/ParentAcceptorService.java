@@ -4,11 +4,10 @@ import carousel.api.config.ClusterConfiguration;
 import carousel.api.config.InterfaceConfiguration;
 import carousel.api.config.NodeConfiguration;
 import carousel.api.config.ReloadPlan;
-import carousel.api.diagnosis.Problem;
-import carousel.api.diagnosis.ProblemSource;
-import carousel.api.service.AbstractClusterService;
+import carousel.api.internal.ServiceReport;
+import carousel.api.internal.service.AbstractClusterService;
+import carousel.api.internal.service.LocalService;
 import carousel.api.service.ClusterService;
-import carousel.api.service.LocalService;
 import carousel.api.service.ServiceContext;
 import carousel.loop.NettyEventLoop;
 import carousel.satellite.link.CertificateExpiry;
@@ -39,11 +38,13 @@ import org.osgi.service.component.annotations.Reference;
 @Component(
         name = "carousel.satellite.internal.Door",
         configurationPolicy = ConfigurationPolicy.IGNORE,
-        service = {ClusterService.class, Supplier.class, ProblemSource.class},
+        service = {ClusterService.class, Supplier.class, ServiceReport.Source.class},
         property = "carousel.certificates=Replace it, and reload the configuration.",
         immediate = true)
 public final class ParentAcceptorService extends AbstractClusterService
-        implements LocalService, ProblemSource, Supplier<CompletionStage<Map<String, Map.Entry<Instant, Instant>>>> {
+        implements LocalService,
+                ServiceReport.Source,
+                Supplier<CompletionStage<Map<String, Map.Entry<Instant, Instant>>>> {
     /** Reuses cmap's service id, which is free: a satellite does not run cmap, and third parties cannot use it. */
     private static final int SERVICE_ID = 0;
 
@@ -98,9 +99,9 @@ public final class ParentAcceptorService extends AbstractClusterService
 
     /** Returns the warnings about this satellite's credentials. Thread-safe. */
     @Override
-    public CompletionStage<List<Problem>> problems() {
+    public CompletableFuture<ServiceReport> report(ServiceReport.Query query) {
         LinkCredentials present = credentials;
-        return CompletableFuture.completedFuture(present == null ? List.of() : present.problems());
+        return CompletableFuture.completedFuture(ServiceReport.of(present == null ? List.of() : present.problems()));
     }
 
     private void use(LinkSecurity security, ClusterConfiguration configuration) {

@@ -2,8 +2,8 @@ package carousel.satellite.internal;
 
 import carousel.api.CorosyncException;
 import carousel.api.CorosyncStatus;
-import carousel.api.config.AddressText;
 import carousel.api.internal.ParentStatus;
+import carousel.api.internal.config.AddressText;
 import carousel.common.log.Futures;
 import carousel.satellite.link.Call;
 import carousel.satellite.link.ChangeList;

@@ -1,16 +1,16 @@
 package carousel.satellite.internal;
 
-import carousel.api.cpg.CpgWireFormat;
+import carousel.api.internal.cpg.CpgWireFormat;
+import carousel.api.internal.totem.ConfigurationChange;
+import carousel.api.internal.totem.MessageGroup;
+import carousel.api.internal.totem.Totem;
+import carousel.api.internal.totem.TotemListener;
 import carousel.api.loop.EventLoop;
 import carousel.api.service.RequestHeader;
-import carousel.api.totem.ConfigurationChange;
-import carousel.api.totem.MessageGroup;
 import carousel.api.totem.RingCounter;
 import carousel.api.totem.RingId;
 import carousel.api.totem.RingState;
 import carousel.api.totem.RingStatus;
-import carousel.api.totem.Totem;
-import carousel.api.totem.TotemListener;
 import carousel.api.totem.TotemSettings;
 import carousel.satellite.link.Frame;
 import carousel.satellite.link.LinkChannel;

@@ -1,17 +1,17 @@
 package carousel.satellite.internal;
 
 import carousel.api.cfg.ReloadResult;
-import carousel.api.cpg.CpgWireFormat;
-import carousel.api.knet.Knet;
-import carousel.api.knet.KnetFactory;
-import carousel.api.knet.KnetListener;
+import carousel.api.internal.cpg.CpgWireFormat;
+import carousel.api.internal.knet.Knet;
+import carousel.api.internal.knet.KnetFactory;
+import carousel.api.internal.knet.KnetListener;
+import carousel.api.internal.totem.RingStore;
+import carousel.api.internal.totem.Totem;
+import carousel.api.internal.totem.TotemFactory;
+import carousel.api.internal.totem.TotemListener;
+import carousel.api.internal.totem.TotemNetwork;
 import carousel.api.knet.KnetSettings;
 import carousel.api.loop.EventLoop;
-import carousel.api.totem.RingStore;
-import carousel.api.totem.Totem;
-import carousel.api.totem.TotemFactory;
-import carousel.api.totem.TotemListener;
-import carousel.api.totem.TotemNetwork;
 import carousel.api.totem.TotemSettings;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;

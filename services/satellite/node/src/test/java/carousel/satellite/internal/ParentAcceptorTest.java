@@ -3,10 +3,10 @@ package carousel.satellite.internal;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import carousel.api.cpg.CpgWireFormat;
+import carousel.api.internal.cpg.CpgWireFormat;
+import carousel.api.internal.totem.TotemListener;
 import carousel.api.service.RequestHeader;
 import carousel.api.totem.RingId;
-import carousel.api.totem.TotemListener;
 import carousel.loop.internal.NodeEventLoop;
 import carousel.satellite.link.Frame;
 import carousel.satellite.link.LinkChannel;
@@ -134,7 +134,7 @@ class ParentAcceptorTest {
 
     private static Frame.ParentHello hello(int parent, boolean quorate, long sequence, Integer... members) {
         return new Frame.ParentHello(
-                Frame.VERSION, "cluster", parent, ID, quorate, new RingId(1, sequence), List.of(members));
+                Frame.PARENT_VERSION, "cluster", parent, ID, quorate, new RingId(1, sequence), List.of(members));
     }
 
     private static void assertLetIn(Caller caller) throws InterruptedException {

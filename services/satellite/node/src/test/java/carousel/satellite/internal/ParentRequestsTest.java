@@ -35,7 +35,7 @@ class ParentRequestsTest {
                 new ParentAcceptor(loop, parent, new ParentAcceptor.Identity("cluster", 1001, "edge"));
         parent.replaceWith(
                 LinkChannel.of(wire, new ChannelInboundHandlerAdapter(), 1 << 20, entrance),
-                new Frame.ParentHello(Frame.VERSION, "cluster", 1, 1001, true, new RingId(1, 4), List.of(1)));
+                new Frame.ParentHello(Frame.PARENT_VERSION, "cluster", 1, 1001, true, new RingId(1, 4), List.of(1)));
     }
 
     @AfterEach

@@ -28,7 +28,7 @@ class ParentTimeoutTest {
                 new ParentAcceptor(new ManualLoop(), parent, new ParentAcceptor.Identity("cluster", 1001, "edge"));
         parent.replaceWith(
                 LinkChannel.of(wire, security, 1 << 20, acceptor),
-                new Frame.ParentHello(Frame.VERSION, "cluster", 1, 1001, true, new RingId(1, 4), List.of(1)));
+                new Frame.ParentHello(Frame.PARENT_VERSION, "cluster", 1, 1001, true, new RingId(1, 4), List.of(1)));
     }
 
     private boolean isConnectedAfter(int seconds) {

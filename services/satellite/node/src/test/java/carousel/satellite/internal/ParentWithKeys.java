@@ -4,8 +4,8 @@ import carousel.api.CorosyncStatus;
 import carousel.api.cmap.CmapEvent;
 import carousel.api.cmap.CmapEvent.Kind;
 import carousel.api.cmap.CmapValue;
+import carousel.api.internal.totem.TotemListener;
 import carousel.api.totem.RingId;
-import carousel.api.totem.TotemListener;
 import carousel.itest.doubles.ManualLoop;
 import carousel.satellite.link.Call;
 import carousel.satellite.link.Frame;
@@ -59,7 +59,7 @@ final class ParentWithKeys implements LinkChannel.Listener {
                 new ParentAcceptor(new ManualLoop(), next, new ParentAcceptor.Identity("cluster", 1001, "edge"));
         next.replaceWith(
                 LinkChannel.of(satelliteEnd, new ChannelInboundHandlerAdapter(), 1 << 20, acceptor),
-                new Frame.ParentHello(Frame.VERSION, "cluster", id, 1001, true, new RingId(id, 4), List.of(id)));
+                new Frame.ParentHello(Frame.PARENT_VERSION, "cluster", id, 1001, true, new RingId(id, 4), List.of(id)));
     }
 
     void set(String key, @Nullable String text) {

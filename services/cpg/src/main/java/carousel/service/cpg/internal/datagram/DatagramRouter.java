@@ -1,10 +1,10 @@
 package carousel.service.cpg.internal.datagram;
 
 import carousel.api.cpg.CpgSession;
-import carousel.api.cpg.CpgWireFormat;
 import carousel.api.cpg.GroupMember;
 import carousel.api.cpg.GroupName;
 import carousel.api.internal.SubsystemLog;
+import carousel.api.internal.cpg.CpgWireFormat;
 import carousel.api.knet.Channel;
 import carousel.api.service.ServiceContext;
 import java.nio.ByteBuffer;

@@ -1,7 +1,7 @@
 package carousel.service.satellite.internal;
 
 import carousel.api.config.ClusterConfiguration;
-import carousel.api.diagnosis.Problem;
+import carousel.api.internal.diagnosis.Problem;
 import carousel.api.loop.EventLoop;
 import carousel.satellite.link.CertificateExpiry;
 import carousel.satellite.link.LinkCredentials;

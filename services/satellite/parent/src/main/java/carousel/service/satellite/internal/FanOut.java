@@ -1,7 +1,7 @@
 package carousel.service.satellite.internal;
 
 import carousel.api.cpg.GroupChange.Reason;
-import carousel.api.cpg.RelayListener;
+import carousel.api.internal.cpg.RelayListener;
 import carousel.api.loop.EventLoop;
 import carousel.api.totem.RingId;
 import carousel.satellite.link.ChangeList;
@@ -35,14 +35,8 @@ final class FanOut implements RelayListener {
         /** The connections of the satellites when the batch began. */
         final List<SatelliteConnection> receivers;
 
-        /** Null if a receiver needs each join and leave in a frame of its own. */
-        @Nullable
-        ChangeList changes;
-
-        /** Null if a receiver needs each message in a frame of its own. */
-        @Nullable
-        MessageList messages;
-
+        final ChangeList changes;
+        final MessageList messages;
         boolean isOpen = true;
 
         Batch(List<Integer> satellites, ByteBuf frames) {
@@ -53,18 +47,10 @@ final class FanOut implements RelayListener {
             messages = new MessageList(frames);
         }
 
-        void addReceiver(SatelliteConnection connection) {
-            receivers.add(connection);
-            changes = connection.hasVersion(Frame.CHANGES_VERSION) ? changes : null;
-            messages = connection.hasVersion(Frame.MESSAGES_VERSION) ? messages : null;
-        }
-
         void add(Frame frame) {
-            if (changes != null && frame instanceof Frame.Delivered change && ChangeList.canHold(change.message())) {
+            if (frame instanceof Frame.Delivered change && ChangeList.canHold(change.message())) {
                 changes.add(change.senderNodeId(), change.message());
-            } else if (messages != null
-                    && frame instanceof Frame.Delivered sent
-                    && MessageList.canHold(sent.message())) {
+            } else if (frame instanceof Frame.Delivered sent && MessageList.canHold(sent.message())) {
                 messages.add(sent.senderNodeId(), sent.message());
             } else {
                 FrameCodec.append(frames, frame);
@@ -182,7 +168,7 @@ final class FanOut implements RelayListener {
             write(lastBatches.put(satellite, batch));
             SatelliteConnection connection = connections.get(satellite);
             if (connection != null) {
-                batch.addReceiver(connection);
+                batch.receivers.add(connection);
             }
         }
         open.add(batch);

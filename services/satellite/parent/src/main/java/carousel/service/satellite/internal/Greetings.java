@@ -1,6 +1,6 @@
 package carousel.service.satellite.internal;
 
-import carousel.api.cpg.GroupRelay;
+import carousel.api.internal.cpg.GroupRelay;
 import carousel.api.service.ServiceContext;
 import carousel.api.totem.RingId;
 import carousel.satellite.link.Frame;
@@ -29,7 +29,7 @@ final class Greetings {
 
     Frame.ParentHello hello(int satelliteId, boolean isQuorate) {
         return new Frame.ParentHello(
-                relay.enableDatagrams() ? Frame.DATAGRAM_VERSION : Frame.VERSION,
+                relay.enableDatagrams() ? Frame.DATAGRAM_VERSION : Frame.PARENT_VERSION,
                 node.control().configuration().clusterName(),
                 node.nodeId(),
                 satelliteId,

@@ -1,9 +1,8 @@
 package carousel.service.satellite.internal;
 
 import carousel.api.cpg.GroupChange.Reason;
-import carousel.api.cpg.GroupRelay;
-import carousel.api.node.NodeNames;
-import carousel.satellite.link.Frame;
+import carousel.api.internal.NodeNames;
+import carousel.api.internal.cpg.GroupRelay;
 import carousel.service.satellite.internal.move.Departures;
 import carousel.service.satellite.internal.reach.Successors;
 import carousel.service.satellite.internal.roster.Notice;
@@ -199,7 +198,7 @@ final class Moves implements Rebalancer.Owner, Departures.Owner {
 
     @Override
     public boolean movesWithoutLoss(int satellite) {
-        return connection(satellite).hasVersion(Frame.MOVE_VERSION);
+        return connection(satellite).movesWithoutLoss();
     }
 
     @Override

@@ -3,7 +3,7 @@ package carousel.service.satellite.internal;
 import carousel.api.internal.CertificateValidity;
 import carousel.api.satellite.SatelliteOverview;
 import carousel.api.satellite.SatelliteStatus;
-import carousel.text.Json.JsonObject;
+import carousel.text.json.Json;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -13,6 +13,7 @@ import java.util.StringJoiner;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Formats the output of {@link SatellitesCommand}. */
 record OverviewText(SatelliteOverview overview, Instant now) {
@@ -143,51 +144,56 @@ record OverviewText(SatelliteOverview overview, Instant now) {
     }
 
     String json() {
-        List<JsonObject> parents = overview.parents().stream()
-                .map(parent -> new JsonObject()
-                        .withNode("nodeid", parent.nodeId())
-                        .with("satellites", parent.satelliteCount())
-                        .with("draining", parent.draining()))
-                .toList();
-        List<JsonObject> certificates = overview.certificates().stream()
-                .map(certificate -> new JsonObject()
-                        .with("description", certificate.description())
-                        .with("expiry", certificate.expiry().toString()))
-                .toList();
-        JsonObject rebalancing = new JsonObject()
-                .with("state", overview.rebalancing().state().label())
-                .with("reason", overview.rebalancing().reason())
-                .with("moves", overview.rebalancing().moves());
-        return new JsonObject()
-                .with(
-                        "satellites",
-                        overview.satellites().stream().map(OverviewText::toJson).toList())
-                .with("parents", parents)
-                .with("rebalancing", rebalancing)
-                .with("certificates", certificates)
-                .text();
+        return Json.text(new OverviewJson(
+                overview.satellites().stream().map(SatelliteJson::of).toList(),
+                overview.parents().stream()
+                        .map(parent -> new ParentJson(
+                                Integer.toUnsignedLong(parent.nodeId()), parent.satelliteCount(), parent.draining()))
+                        .toList(),
+                new RebalancingJson(
+                        overview.rebalancing().state().label(),
+                        overview.rebalancing().reason(),
+                        overview.rebalancing().moves()),
+                overview.certificates().stream()
+                        .map(certificate -> new CertificateJson(certificate.description(), certificate.expiry()))
+                        .toList()));
     }
 
-    private static JsonObject toJson(SatelliteStatus satellite) {
-        JsonObject json = new JsonObject()
-                .withNode("nodeid", satellite.nodeId())
-                .with("name", satellite.name())
-                .with("address", satellite.address())
-                .withNode("parent", satellite.parentId())
-                .with("state", satellite.state().label());
-        if (satellite.parentId() == 0) {
-            json.with("reason", satellite.reason());
+    private record OverviewJson(
+            List<SatelliteJson> satellites,
+            List<ParentJson> parents,
+            RebalancingJson rebalancing,
+            List<CertificateJson> certificates) {}
+
+    private record ParentJson(long nodeid, int satellites, boolean draining) {}
+
+    private record RebalancingJson(String state, String reason, long moves) {}
+
+    private record CertificateJson(String description, Instant expiry) {}
+
+    private record SatelliteJson(
+            long nodeid,
+            String name,
+            String address,
+            long parent,
+            String state,
+            @Nullable String reason,
+            @Nullable Long pinnedParent,
+            @Nullable String release,
+            @Nullable String credentials,
+            @Nullable Instant certificateExpiry) {
+        static SatelliteJson of(SatelliteStatus satellite) {
+            return new SatelliteJson(
+                    Integer.toUnsignedLong(satellite.nodeId()),
+                    satellite.name(),
+                    satellite.address(),
+                    Integer.toUnsignedLong(satellite.parentId()),
+                    satellite.state().label(),
+                    satellite.parentId() == 0 ? satellite.reason() : null,
+                    satellite.pinnedParentId() == 0 ? null : Integer.toUnsignedLong(satellite.pinnedParentId()),
+                    satellite.release().isEmpty() ? null : satellite.release(),
+                    satellite.credentials().isEmpty() ? null : satellite.credentials(),
+                    satellite.certificateExpiry());
         }
-        if (satellite.pinnedParentId() != 0) {
-            json.withNode("pinned_parent", satellite.pinnedParentId());
-        }
-        if (!satellite.release().isEmpty()) {
-            json.with("release", satellite.release());
-        }
-        if (!satellite.credentials().isEmpty()) {
-            json.with("credentials", satellite.credentials());
-        }
-        Instant expiry = satellite.certificateExpiry();
-        return expiry == null ? json : json.with("certificate_expiry", expiry.toString());
     }
 }

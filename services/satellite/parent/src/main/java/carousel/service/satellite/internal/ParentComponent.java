@@ -1,11 +1,11 @@
 package carousel.service.satellite.internal;
 
-import carousel.api.cfg.AddressSource;
 import carousel.api.cfg.Cfg;
 import carousel.api.cmap.Cmap;
 import carousel.api.cmap.Icmap;
 import carousel.api.cpg.Cpg;
-import carousel.api.cpg.GroupRelay;
+import carousel.api.internal.AddressSource;
+import carousel.api.internal.cpg.GroupRelay;
 import carousel.api.loop.EventLoop;
 import carousel.api.quorum.MembershipChange;
 import carousel.api.quorum.Quorum;

@@ -1,6 +1,6 @@
 package carousel.service.satellite.internal;
 
-import carousel.api.node.NodeNames;
+import carousel.api.internal.NodeNames;
 import carousel.api.satellite.SatelliteOverview.Rebalancing;
 import carousel.service.satellite.internal.config.RebalanceSettings;
 import carousel.service.satellite.internal.config.Satellite;

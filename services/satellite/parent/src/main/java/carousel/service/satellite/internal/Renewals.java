@@ -29,9 +29,7 @@ final class Renewals {
         /** This has no timeout, because the switch waits for the connection's backlog. */
         SWITCHING,
         /** The replacement has the old socket now. */
-        SWITCHED,
-        /** The satellite cannot switch. It reconnects, unless it rejects the new connection first. */
-        TESTING
+        SWITCHED
     }
 
     private static final class Attempt {
@@ -130,9 +128,6 @@ final class Renewals {
         attempt.polls++;
         if (!attempt.member.isMember() || (attempt.step != Step.SWITCHING && attempt.polls > TIMEOUT_POLLS)) {
             end(attempt);
-        } else if (attempt.step == Step.TESTING && attempt.polls >= Standbys.CONFIRMATION_POLLS) {
-            end(attempt);
-            attempt.member.closeNow(Reason.LEAVE, "it reconnects with the new key or certificates");
         }
     }
 
@@ -150,11 +145,8 @@ final class Renewals {
         Attempt attempt = attemptOf(connection);
         if (attempt != null) {
             attempt.polls = 0;
-            attempt.step = attempt.member.hasVersion(Frame.SWITCH_VERSION) ? Step.ASKING : Step.TESTING;
-            if (attempt.step == Step.ASKING) {
-                connection.ask(
-                        new Frame.Replacement(nodeId, connection.satellite().nodeId()));
-            }
+            attempt.step = Step.ASKING;
+            connection.ask(new Frame.Replacement(nodeId, connection.satellite().nodeId()));
         }
     }
 

@@ -1,6 +1,6 @@
 package carousel.service.satellite.internal;
 
-import carousel.api.cfg.AddressSource;
+import carousel.api.internal.AddressSource;
 import carousel.api.loop.EventLoop;
 import carousel.api.process.ThreadPools;
 import carousel.common.log.Futures;

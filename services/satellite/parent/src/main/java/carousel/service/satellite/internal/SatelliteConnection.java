@@ -3,7 +3,7 @@ package carousel.service.satellite.internal;
 import carousel.api.CorosyncException;
 import carousel.api.CorosyncStatus;
 import carousel.api.cpg.GroupChange.Reason;
-import carousel.api.cpg.GroupRelay;
+import carousel.api.internal.cpg.GroupRelay;
 import carousel.satellite.link.CertificateExpiry;
 import carousel.satellite.link.Frame;
 import carousel.satellite.link.FrameCodec;
@@ -143,7 +143,7 @@ final class SatelliteConnection implements LinkChannel.Listener {
 
     private long sendQueueBytes;
     private String release = "";
-    private int version;
+    private boolean movesWithoutLoss;
     private boolean hasSentDatagram;
 
     SatelliteConnection(Satellite satellite, GroupRelay relay, Outbox.Shared shared, Owner owner) {
@@ -222,7 +222,7 @@ final class SatelliteConnection implements LinkChannel.Listener {
         enqueue(new Frame.Moved());
         Objects.requireNonNull(channel).hold();
         isStandby = false;
-        version = Frame.MOVE_VERSION;
+        movesWithoutLoss = true;
         state = State.ARRIVING;
     }
 
@@ -257,9 +257,9 @@ final class SatelliteConnection implements LinkChannel.Listener {
         return state == State.MEMBER;
     }
 
-    /** Returns whether the satellite's greeting had at least this version of the protocol. */
-    boolean hasVersion(int minVersion) {
-        return version >= minVersion;
+    /** Returns whether the satellite knows {@link Frame.Move}. */
+    boolean movesWithoutLoss() {
+        return movesWithoutLoss;
     }
 
     /** Returns whether the connection has ended for another reason than a move or a reload. */
@@ -380,9 +380,9 @@ final class SatelliteConnection implements LinkChannel.Listener {
         }
     }
 
-    /** Sends a datagram immediately, or drops it if the satellite is slow or does not know datagrams. */
+    /** Sends a datagram immediately, or drops it if the satellite is slow. */
     void sendDatagram(ByteBuffer datagram) {
-        if (outbox != null && state == State.MEMBER && hasVersion(Frame.DATAGRAM_VERSION)) {
+        if (outbox != null && state == State.MEMBER) {
             outbox.sendDatagram(datagram);
         }
     }
@@ -456,7 +456,7 @@ final class SatelliteConnection implements LinkChannel.Listener {
                     joins.add(copy(message.message()));
                 }
             } else if (frame instanceof Frame.Ready && state == State.RECEIVING_JOINS) {
-                relay.admit(satellite.nodeId(), joins, hasVersion(Frame.CHANGES_VERSION));
+                relay.admit(satellite.nodeId(), joins);
                 joins.clear();
                 becomeMember();
             } else if (frame instanceof Frame.Probe) {
@@ -476,8 +476,9 @@ final class SatelliteConnection implements LinkChannel.Listener {
 
     private void helloReceived(LinkChannel from, Frame.SatelliteHello hello) {
         String cluster = owner.hello(satellite.nodeId()).cluster();
-        if (hello.version() < Frame.VERSION) {
-            from.reject("it uses protocol version " + hello.version() + ", expected " + Frame.VERSION + " or higher");
+        if (hello.version() < Frame.MIN_SATELLITE_VERSION) {
+            from.reject("it uses protocol version " + hello.version() + ", expected " + Frame.MIN_SATELLITE_VERSION
+                    + " or higher");
         } else if (!hello.cluster().equals(cluster)) {
             from.reject("it belongs to cluster \"" + PeerText.printable(hello.cluster()) + "\", expected \"" + cluster
                     + "\"");
@@ -485,7 +486,7 @@ final class SatelliteConnection implements LinkChannel.Listener {
             from.reject("it is satellite " + Integer.toUnsignedString(hello.nodeId()) + ", not " + satellite);
         } else {
             release = PeerText.printable(hello.release());
-            version = hello.version();
+            movesWithoutLoss = hello.version() > Frame.MIN_SATELLITE_VERSION;
             if (state == State.ARRIVING) {
                 from.setStandingBy(false);
                 from.release();

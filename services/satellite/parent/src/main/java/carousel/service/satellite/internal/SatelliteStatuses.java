@@ -1,7 +1,7 @@
 package carousel.service.satellite.internal;
 
 import carousel.api.internal.CertificateValidity;
-import carousel.api.node.NodeNames;
+import carousel.api.internal.NodeNames;
 import carousel.api.satellite.SatelliteOverview;
 import carousel.api.satellite.SatelliteStatus;
 import carousel.api.satellite.SatelliteStatus.State;

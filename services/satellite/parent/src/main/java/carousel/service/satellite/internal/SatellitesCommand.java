@@ -11,9 +11,9 @@ import carousel.service.satellite.internal.config.SatelliteSettings;
 import carousel.service.satellite.internal.config.SharedFile;
 import carousel.service.satellite.internal.roster.RosterMessage;
 import carousel.service.satellite.internal.roster.RosterMessage.Kind;
-import carousel.text.Json.JsonObject;
 import carousel.text.command.CommandFailure;
 import carousel.text.command.CommandLine;
+import carousel.text.json.Json;
 import java.io.IOException;
 import java.security.GeneralSecurityException;
 import java.time.Duration;
@@ -42,7 +42,7 @@ public final class SatellitesCommand {
             Usage:
               satellites [list] [--json]          List each satellite's parent, or why it has none.
               satellites status [--json]          Show the parents, rebalancing and certificates.
-              satellites spares|standby [--json]  Count this node's connections for failover.
+              satellites spares [--json]          Count this node's connections for failover.
               satellites config                   Print the corosync.conf that all satellites share. It has no secret.
               satellites move SATELLITE PARENT    Move a satellite to a parent, and pin it there.
               satellites unpin SATELLITE          Let rebalancing move a satellite again.
@@ -52,7 +52,7 @@ public final class SatellitesCommand {
 
             SATELLITE and PARENT are node ids. A move loses no message, unless the satellite or a parent
             runs release 0.8.0. Each request waits for its result, and fails with the names of the
-            satellites that could not move. "standby" is a deprecated alias of "spares".
+            satellites that could not move.
 
             Options:
               --json  Print JSON.
@@ -70,6 +70,8 @@ public final class SatellitesCommand {
 
     private static final long MAX_NODE_ID = 0xFFFF_FFFFL;
 
+    private record SparesJson(int ready, int wanted) {}
+
     private final SatellitesComponent service;
     private final Node node;
 
@@ -86,7 +88,7 @@ public final class SatellitesCommand {
             return HELP;
         }
         return switch (line.subcommand()) {
-            case "spares", "standby" -> spares(line.isJson());
+            case "spares" -> spares(line.isJson());
             case "config" -> sharedFile();
             case "move" ->
                 awaitMoves(
@@ -153,10 +155,7 @@ public final class SatellitesCommand {
     private String spares(boolean isJson) throws CommandFailure, InterruptedException {
         Connections.StandbyCount count = await(service.standbyCount());
         return isJson
-                ? new JsonObject()
-                        .with("ready", count.ready())
-                        .with("wanted", count.wanted())
-                        .text()
+                ? Json.text(new SparesJson(count.ready(), count.wanted()))
                 : "spare connections to " + count.ready() + " of " + count.wanted() + " satellites";
     }
 

@@ -31,7 +31,7 @@ final class Standbys {
      * In TLS 1.3, this end completes its handshake before the satellite checks this end's certificate. A connection
      * therefore counts only when it has lasted for this many polls, which is at least one second.
      */
-    static final int CONFIRMATION_POLLS = 2;
+    private static final int CONFIRMATION_POLLS = 2;
 
     private final Function<Satellite, SatelliteConnection> factory;
     private final Dialler dialler;

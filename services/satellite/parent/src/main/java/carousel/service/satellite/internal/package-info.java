@@ -1,6 +1,6 @@
 /**
  * The parent side of satellites: connects to them and represents them in the ring. The rules are in
- * docs/protocol/satellites.md.
+ * services/satellite/spec/satellites.md.
  */
 @NullMarked
 package carousel.service.satellite.internal;

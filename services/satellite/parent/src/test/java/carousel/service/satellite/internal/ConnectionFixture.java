@@ -3,10 +3,10 @@ package carousel.service.satellite.internal;
 import carousel.api.CorosyncException;
 import carousel.api.CorosyncStatus;
 import carousel.api.cpg.GroupChange.Reason;
-import carousel.api.cpg.GroupRelay;
-import carousel.api.cpg.RelayListener;
+import carousel.api.internal.cpg.RelayListener;
 import carousel.api.totem.RingId;
 import carousel.itest.doubles.ManualLoop;
+import carousel.itest.doubles.PartialRelay;
 import carousel.satellite.link.Frame;
 import carousel.service.satellite.internal.config.Satellite;
 import carousel.service.satellite.internal.send.Congestion;
@@ -34,7 +34,7 @@ abstract class ConnectionFixture {
     final SendBudget budget = new SendBudget(16 << 20);
     private final Outbox.Shared shared = new Outbox.Shared(new Pacer(loop), new Congestion(new Relay()), budget);
 
-    private final class Relay implements GroupRelay {
+    private final class Relay implements PartialRelay {
         @Override
         public void setListener(RelayListener carrier) {}
 
@@ -124,7 +124,7 @@ abstract class ConnectionFixture {
     }
 
     SatelliteConnection newConnection(int id) {
-        Satellite satellite = new Satellite(id, "edge", new InetSocketAddress(0), List.of());
+        Satellite satellite = new Satellite(id, "edge", new InetSocketAddress(0), List.of(), List.of());
         return new SatelliteConnection(satellite, new Relay(), shared, new Parent());
     }
 

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.slf4j.event.Level;
 
 class ConnectionLogTest {
-    private static final Satellite EDGE = new Satellite(1001, "edge", new InetSocketAddress(0), List.of());
+    private static final Satellite EDGE = new Satellite(1001, "edge", new InetSocketAddress(0), List.of(), List.of());
     private static final String PREFIX = "Cannot connect to satellite 1001 (edge): ";
 
     private final ManualLoop loop = new ManualLoop();

@@ -5,13 +5,13 @@ import carousel.api.config.ClusterConfiguration;
 import carousel.api.config.NodeConfiguration;
 import carousel.api.cpg.Cpg;
 import carousel.api.cpg.GroupChange.Reason;
-import carousel.api.cpg.GroupRelay;
-import carousel.api.cpg.RelayListener;
+import carousel.api.internal.cpg.RelayListener;
 import carousel.api.quorum.QuorumState;
 import carousel.itest.doubles.FakeIcmap;
 import carousel.itest.doubles.FakeNode;
 import carousel.itest.doubles.KeyOnlyConfiguration;
 import carousel.itest.doubles.ManualLoop;
+import carousel.itest.doubles.PartialRelay;
 import carousel.satellite.link.Frame;
 import carousel.satellite.link.FrameCodec;
 import carousel.satellite.link.LinkChannel;
@@ -26,6 +26,7 @@ import io.netty.channel.embedded.EmbeddedChannel;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -38,7 +39,7 @@ import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /** A real parent whose satellites are stand-ins. It counts the operations on their sockets. */
-final class CrowdedParent implements Dialler, GroupRelay, Connections.OtherServices {
+final class CrowdedParent implements Dialler, PartialRelay, Connections.OtherServices {
     private static final int PARENT_HELLO = 1;
     private static final ByteBuf PROBE = FrameCodec.encode(UnpooledByteBufAllocator.DEFAULT, new Frame.Probe());
 
@@ -72,7 +73,7 @@ final class CrowdedParent implements Dialler, GroupRelay, Connections.OtherServi
                         "satellites.crowd.nodeid", "1001",
                         "satellites.crowd.address", "10.1.0.1",
                         "satellites.crowd.count", Integer.toString(satellites)),
-                List.of(new NodeConfiguration(nodeId, "parent", new TreeMap<>())));
+                List.of(new NodeConfiguration(nodeId, "parent", new TreeMap<>(), Collections.emptySortedMap())));
         FakeNode node = new FakeNode(nodeId, configuration, loop);
         connections = new Connections(node, cpg, this, this, this, SatelliteSettings.of(configuration));
     }
@@ -143,7 +144,9 @@ final class CrowdedParent implements Dialler, GroupRelay, Connections.OtherServi
 
         private void respond() {
             int id = connection.satellite().nodeId();
-            connection.received(link, new Frame.SatelliteHello(Frame.VERSION, configuration.clusterName(), id, "edge"));
+            connection.received(
+                    link,
+                    new Frame.SatelliteHello(Frame.MIN_SATELLITE_VERSION, configuration.clusterName(), id, "edge", ""));
             connection.received(link, new Frame.Ready());
         }
 

@@ -4,10 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import carousel.api.cpg.CpgWireFormat;
+import carousel.api.internal.cpg.CpgWireFormat;
 import carousel.api.service.RequestHeader;
 import carousel.api.totem.RingId;
-import carousel.satellite.link.Frame;
 import carousel.satellite.link.LinkChannel;
 import carousel.service.satellite.internal.send.Outbox;
 import carousel.service.satellite.internal.send.Pacer;
@@ -23,7 +22,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Random;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -85,14 +83,6 @@ class FanOutTest extends ConnectionFixture {
         expected.forEach((id, text) -> assertEquals(text, letters(wires.get(id))));
     }
 
-    private void greetWith(int id, int version) {
-        LinkChannel link = wires.get(id).pipeline().get(LinkChannel.class);
-        SatelliteConnection greeted = Objects.requireNonNull(connections.get(id));
-        greeted.authenticated(link);
-        greeted.received(link, new Frame.SatelliteHello(version, "cluster", id, "edge"));
-        wires.get(id).releaseOutbound();
-    }
-
     /** Returns the number of bytes that the first of these satellites receives for 50 joins. */
     private int bytesOfJoins(List<Integer> satellites) {
         for (int node = 1; node <= 50; node++) {
@@ -123,21 +113,13 @@ class FanOutTest extends ConnectionFixture {
     }
 
     @Test
-    void sendsListsOfChangesOnlyIfAllReceiversKnowThem() {
-        greetWith(1, Frame.CHANGES_VERSION);
-        greetWith(2, Frame.CHANGES_VERSION);
-        greetWith(3, Frame.DATAGRAM_VERSION);
+    void sendsJoinsAsOneList() {
         assertEquals(6 + 50 * 10, bytesOfJoins(List.of(1, 2)));
-        assertEquals(50 * 177, bytesOfJoins(List.of(3, 1, 2)));
     }
 
     @Test
-    void shortMessagesShareTheirHeaderOnlyIfAllReceiversKnowThat() {
-        greetWith(1, Frame.MESSAGES_VERSION);
-        greetWith(2, Frame.MESSAGES_VERSION);
-        greetWith(3, Frame.SWITCH_VERSION);
+    void shortMessagesShareTheirHeader() {
         assertEquals(193 + 50 * (2 + 64), bytesOfMessages(List.of(1, 2)));
-        assertEquals(50 * (193 + 64), bytesOfMessages(List.of(3, 1, 2)));
     }
 
     @Test

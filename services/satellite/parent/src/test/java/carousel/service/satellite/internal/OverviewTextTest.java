@@ -23,7 +23,10 @@ class OverviewTextTest {
                         SatelliteStatus.State.CONNECTED,
                         "",
                         0,
-                        null))
+                        null,
+                        "",
+                        Instant.EPOCH,
+                        ""))
                 .toList();
         return new SatelliteOverview(satellites, List.of(), new Rebalancing(Rebalancing.State.ON, "", 0), List.of());
     }
@@ -43,8 +46,8 @@ class OverviewTextTest {
     void statusSummarisesManyExpiringCertificates() {
         Instant now = Instant.EPOCH;
         List<SatelliteStatus> satellites = IntStream.range(1001, 6001)
-                .mapToObj(id ->
-                        new SatelliteStatus(id, "edge", "host:5405", 1, SatelliteStatus.State.CONNECTED, "", 0, now))
+                .mapToObj(id -> new SatelliteStatus(
+                        id, "edge", "host:5405", 1, SatelliteStatus.State.CONNECTED, "", 0, now, "", Instant.EPOCH, ""))
                 .toList();
         Rebalancing rebalancing = new Rebalancing(Rebalancing.State.ON, "", 0);
         OverviewText text = new OverviewText(new SatelliteOverview(satellites, List.of(), rebalancing, List.of()), now);

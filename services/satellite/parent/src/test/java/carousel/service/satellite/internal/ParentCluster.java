@@ -8,10 +8,9 @@ import carousel.api.config.NodeConfiguration;
 import carousel.api.config.QuorumConfiguration;
 import carousel.api.config.SystemConfiguration;
 import carousel.api.cpg.GroupChange.Reason;
-import carousel.api.cpg.GroupRelay;
-import carousel.api.cpg.RelayListener;
 import carousel.api.internal.ServiceOffer;
 import carousel.api.internal.ServiceReport;
+import carousel.api.internal.cpg.RelayListener;
 import carousel.api.knet.KnetSettings;
 import carousel.api.quorum.QuorumState;
 import carousel.api.totem.RingId;
@@ -20,6 +19,7 @@ import carousel.common.log.Futures;
 import carousel.itest.doubles.FakeNode;
 import carousel.itest.doubles.KeyOnlyConfiguration;
 import carousel.itest.doubles.ManualLoop;
+import carousel.itest.doubles.PartialRelay;
 import carousel.itest.doubles.SimulatedGroup;
 import carousel.satellite.link.Frame;
 import carousel.satellite.link.FrameCodec;
@@ -38,6 +38,7 @@ import java.nio.file.Path;
 import java.security.cert.CertificateException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -57,6 +58,8 @@ final class ParentCluster {
 
     private static final int STEP_MILLIS = 50;
     private static final int PARENT_HELLO = 1;
+    private static final int REPLACEMENT = 19;
+    private static final int SWITCH = 20;
     private static final int SPARE_KEEPALIVE_MILLIS = 15_000;
 
     private static final ByteBuf PROBE = FrameCodec.encode(UnpooledByteBufAllocator.DEFAULT, new Frame.Probe());
@@ -86,6 +89,9 @@ final class ParentCluster {
 
     /** How often a satellite has lost its parent. */
     int disconnects;
+
+    /** How often a satellite has changed to a new connection to the same parent. */
+    int switches;
 
     private final SimulatedGroup group;
     private final Map<String, String> keys = new HashMap<>();
@@ -215,7 +221,7 @@ final class ParentCluster {
                 TotemSettings.defaults(id, tokenMillis),
                 KnetSettings.defaults(id),
                 new TreeMap<>(),
-                List.of(new NodeConfiguration(id, "node" + id, new TreeMap<>())),
+                List.of(new NodeConfiguration(id, "node" + id, new TreeMap<>(), Collections.emptySortedMap())),
                 0,
                 Path.of("state"),
                 SystemConfiguration.defaults(),
@@ -225,7 +231,7 @@ final class ParentCluster {
                 List.of());
     }
 
-    final class Parent implements Dialler, GroupRelay {
+    final class Parent implements Dialler, PartialRelay {
         final Set<Integer> admitted = new HashSet<>();
         final SatelliteService service;
         boolean hasCredentials = true;
@@ -233,7 +239,7 @@ final class ParentCluster {
 
         private final int id;
         private final ManualLoop loop = new ManualLoop();
-        private final Map<SatelliteConnection, Standing> earlier = new HashMap<>();
+        private final Map<Wire, Standing> earlier = new HashMap<>();
         private final ClusterConfiguration configuration;
 
         private Parent(int id) {
@@ -270,13 +276,18 @@ final class ParentCluster {
 
         /** Reloads with credentials under which all open connections have this standing. */
         void changeCredentials(Standing ofOpenConnections) {
-            wires.forEach(wire -> earlier.put(wire.connection, ofOpenConnections));
+            wires.forEach(wire -> earlier.put(wire, ofOpenConnections));
             connections().credentialsChanged();
         }
 
         @Override
         public Standing standing(SatelliteConnection connection) {
-            return earlier.getOrDefault(connection, Standing.CURRENT);
+            // The standing belongs to the socket, which a renewal replaces.
+            return earlier.entrySet().stream()
+                    .filter(entry -> entry.getKey().carries(connection))
+                    .map(Map.Entry::getValue)
+                    .findFirst()
+                    .orElse(Standing.CURRENT);
         }
 
         @Override
@@ -351,6 +362,10 @@ final class ParentCluster {
             runPendingTasks();
         }
 
+        boolean carries(SatelliteConnection other) {
+            return isOpen() && Objects.equals(pipeline().get(LinkChannel.class), other.channel());
+        }
+
         void advance() {
             ageMillis += STEP_MILLIS;
             advanceTimeBy(STEP_MILLIS, TimeUnit.MILLISECONDS);
@@ -376,14 +391,32 @@ final class ParentCluster {
                 isGreeted = true;
                 inputs.add(() -> {
                     String cluster = parent.configuration.clusterName();
-                    respond(new Frame.SatelliteHello(Frame.VERSION, cluster, satellite, "edge"));
+                    respond(new Frame.SatelliteHello(Frame.MIN_SATELLITE_VERSION, cluster, satellite, "edge", ""));
                     respond(new Frame.Ready());
                 });
             }
             if (respondsToProbes && ByteBufUtil.equals(bytes, Integer.BYTES, PROBE, Integer.BYTES, 2)) {
                 inputs.add(() -> respond(new Frame.Probe()));
             }
+            // A keepalive that is due can share the buffer.
+            for (int at = 0; at < bytes.writerIndex(); at += Integer.BYTES + bytes.getInt(at)) {
+                switchIfAsked(bytes.getByte(at + Integer.BYTES));
+            }
             bytes.release();
+        }
+
+        private void switchIfAsked(int kind) {
+            if (kind == REPLACEMENT) {
+                inputs.add(() -> respond(new Frame.Probe()));
+            } else if (kind == SWITCH && isGreeted) {
+                inputs.add(() -> {
+                    respond(new Frame.Switch());
+                    inputs.add(() -> Futures.ignore(close()));
+                });
+            } else if (kind == SWITCH) {
+                isGreeted = true;
+                switches++;
+            }
         }
     }
 }

@@ -5,10 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import carousel.api.diagnosis.Problem;
 import carousel.api.internal.ServiceId;
 import carousel.api.internal.ServiceOffer;
 import carousel.api.internal.ServiceReport;
+import carousel.api.internal.diagnosis.Problem;
 import carousel.satellite.link.LinkSecurity.Standing;
 import carousel.service.satellite.internal.ParentCluster.Fault;
 import carousel.service.satellite.internal.roster.RosterMessage.Kind;

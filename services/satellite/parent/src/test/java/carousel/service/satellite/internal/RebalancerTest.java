@@ -3,7 +3,7 @@ package carousel.service.satellite.internal;
 import static carousel.service.satellite.internal.roster.TestRosters.FIRST;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import carousel.api.node.NodeNames;
+import carousel.api.internal.NodeNames;
 import carousel.service.satellite.internal.config.RebalanceSettings;
 import carousel.service.satellite.internal.reach.ReachTable;
 import carousel.service.satellite.internal.reach.SpareResults;

@@ -8,7 +8,7 @@ import carousel.service.satellite.internal.ParentCluster.Fault;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Parent 1 gets new credentials. The satellites cannot switch connections, like those of release 0.7.0. */
+/** Parent 1 gets new credentials. */
 class RenewalsTest {
     private static final int COUNT = 200;
 
@@ -30,12 +30,13 @@ class RenewalsTest {
         cluster.parent(1).changeCredentials(Standing.OUTDATED);
         assertEquals(COUNT, outdated());
         for (int second = 0; second < 20; second++) {
-            int before = cluster.disconnects;
+            int before = cluster.switches;
             cluster.runSeconds(1);
-            assertTrue(cluster.disconnects - before <= Renewals.MAX_STARTS_PER_POLL);
+            assertTrue(cluster.switches - before <= Renewals.MAX_STARTS_PER_POLL);
         }
         assertEquals(0, outdated());
-        assertEquals(COUNT / 2, cluster.disconnects);
+        assertEquals(0, cluster.disconnects);
+        assertEquals(COUNT / 2, cluster.switches);
         assertTrue(cluster.mayStop(1) && cluster.mayStop(2));
     }
 

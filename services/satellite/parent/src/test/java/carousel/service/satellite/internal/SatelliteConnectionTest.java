@@ -27,15 +27,11 @@ class SatelliteConnectionTest extends ConnectionFixture {
     private void greet(int version, String cluster, int nodeId) {
         connection.opened(channel);
         connection.authenticated(channel);
-        connection.received(channel, new Frame.SatelliteHello(version, cluster, nodeId, "edge"));
+        connection.received(channel, new Frame.SatelliteHello(version, cluster, nodeId, "edge", ""));
     }
 
     private void begin() {
-        begin(Frame.VERSION);
-    }
-
-    private void begin(int version) {
-        greet(version, "cluster", ID);
+        greet(Frame.SATELLITE_VERSION, "cluster", ID);
         connection.received(channel, message(0));
         connection.received(channel, new Frame.Ready());
         assertEquals(List.of("admit 1001 with 1", "joined"), log);
@@ -59,7 +55,7 @@ class SatelliteConnectionTest extends ConnectionFixture {
         connection.takeOver();
         loop.run();
         assertTrue(sent(wire).contains("cluster"));
-        connection.received(channel, new Frame.SatelliteHello(Frame.VERSION, "cluster", ID, "edge"));
+        connection.received(channel, new Frame.SatelliteHello(Frame.SATELLITE_VERSION, "cluster", ID, "edge", ""));
         connection.received(channel, new Frame.Ready());
         assertEquals(List.of("admit 1001 with 0", "joined"), log);
     }
@@ -78,7 +74,7 @@ class SatelliteConnectionTest extends ConnectionFixture {
 
     @Test
     void rejectsWrongSatelliteId() {
-        greet(Frame.VERSION, "cluster", 7);
+        greet(Frame.SATELLITE_VERSION, "cluster", 7);
         assertTrue(sent(wire).contains("it is satellite 7, not 1001 (edge)"));
         assertEquals(List.of("failed: it is satellite 7, not 1001 (edge)"), log);
         assertFalse(wire.isOpen());
@@ -86,14 +82,14 @@ class SatelliteConnectionTest extends ConnectionFixture {
 
     @Test
     void rejectsWrongCluster() {
-        greet(Frame.VERSION, "other", ID);
+        greet(Frame.SATELLITE_VERSION, "other", ID);
         assertEquals(List.of("failed: it belongs to cluster \"other\", expected \"cluster\""), log);
     }
 
     @Test
     void rejectsOldVersion() {
-        greet(1, "cluster", ID);
-        assertEquals(List.of("failed: it uses protocol version 1, expected 2 or higher"), log);
+        greet(5, "cluster", ID);
+        assertEquals(List.of("failed: it uses protocol version 5, expected 6 or higher"), log);
     }
 
     @Test
@@ -106,7 +102,7 @@ class SatelliteConnectionTest extends ConnectionFixture {
 
     @Test
     void disconnectsOnInvalidJoin() {
-        greet(Frame.VERSION, "cluster", ID);
+        greet(Frame.SATELLITE_VERSION, "cluster", ID);
         connection.received(channel, message());
         connection.received(channel, new Frame.Ready());
         assertEquals(List.of("failed: A message of a satellite is empty."), log);
@@ -143,7 +139,7 @@ class SatelliteConnectionTest extends ConnectionFixture {
 
     @Test
     void datagramsOvertakeALimitedQueueOfRingMessages() {
-        begin(Frame.DATAGRAM_VERSION);
+        begin();
         connection.received(channel, new Frame.Datagram(ByteBuffer.allocate(1)));
         ringIsFull = true;
         connection.received(channel, message(1));
@@ -161,16 +157,8 @@ class SatelliteConnectionTest extends ConnectionFixture {
     }
 
     @Test
-    void sendsNoDatagramToAnOlderSatellite() {
-        begin(Frame.VERSION);
-        sent(wire);
-        connection.sendDatagram(StandardCharsets.UTF_8.encode("hello"));
-        assertEquals("", sent(wire));
-    }
-
-    @Test
     void dropsTheDatagramsOfASlowSatelliteWithoutDisconnectingIt() {
-        begin(Frame.DATAGRAM_VERSION);
+        begin();
         connection.sendDatagram(StandardCharsets.UTF_8.encode("hello"));
         assertTrue(sent(wire).endsWith("hello"));
 
@@ -228,7 +216,7 @@ class SatelliteConnectionTest extends ConnectionFixture {
 
     @Test
     void oversizedJoinIsNotStored() {
-        greet(Frame.VERSION, "cluster", ID);
+        greet(Frame.SATELLITE_VERSION, "cluster", ID);
         connection.received(channel, message(new int[1000]));
         assertEquals(List.of("failed: it sent an oversized request to join a process group"), log);
     }

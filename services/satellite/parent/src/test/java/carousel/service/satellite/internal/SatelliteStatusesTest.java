@@ -8,7 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import carousel.api.cmap.CmapValue;
 import carousel.api.internal.CertificateValidity;
-import carousel.api.node.NodeNames;
+import carousel.api.internal.NodeNames;
 import carousel.api.satellite.SatelliteOverview;
 import carousel.api.satellite.SatelliteOverview.Rebalancing;
 import carousel.api.satellite.SatelliteStatus.State;
@@ -128,7 +128,7 @@ class SatelliteStatusesTest {
     void listsTheReleaseAlsoAfterAFailure() {
         connect();
         roster.held(1, FIRST + 1);
-        list.connected(FIRST + 1, null, 0, "0.7.0 or older");
+        list.connected(FIRST + 1, null, 0, "0.9.0");
         poll();
         roster.released(1, FIRST + 1, 0);
         list.failed(FIRST + 1, false, "refused");
@@ -136,9 +136,9 @@ class SatelliteStatusesTest {
         OverviewText text = new OverviewText(poll(), Instant.EPOCH);
 
         assertEquals(
-                List.of("1001 (s1001) parent 1", "1002 (s1002) has no parent: refused; release 0.7.0 or older"),
+                List.of("1001 (s1001) parent 1", "1002 (s1002) has no parent: refused; release 0.9.0"),
                 text.list("0.8.0").lines().limit(2).toList());
-        assertTrue(text.status().contains("Release 0.7.0 or older: 1 of 1000\nRelease 0.8.0: 1 of 1000\n"));
+        assertTrue(text.status().contains("Release 0.8.0: 1 of 1000\nRelease 0.9.0: 1 of 1000\n"));
         assertTrue(text.json().contains("\"release\": \"0.8.0\""));
     }
 

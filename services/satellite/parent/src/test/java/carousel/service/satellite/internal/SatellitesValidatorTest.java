@@ -19,6 +19,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -47,7 +48,8 @@ class SatellitesValidatorTest {
                         "satellites.rack.parents",
                         parents),
                 IntStream.rangeClosed(1, nodes)
-                        .mapToObj(id -> new NodeConfiguration(id, "node" + id, new TreeMap<>()))
+                        .mapToObj(id ->
+                                new NodeConfiguration(id, "node" + id, new TreeMap<>(), Collections.emptySortedMap()))
                         .toList());
     }
 

@@ -16,10 +16,6 @@ public record Satellite(
         implements Comparable<Satellite> {
     private static final long GOLDEN_RATIO = 0x9E3779B97F4A7C15L;
 
-    public Satellite(int nodeId, String name, InetSocketAddress address, List<Integer> parents) {
-        this(nodeId, name, address, parents, List.of());
-    }
-
     /**
      * Returns the rendezvous hash of this satellite and a parent. It is not negative, is the same on all nodes, and is
      * higher for a preferred parent than for any other.

@@ -1,6 +1,6 @@
 package carousel.service.satellite.internal.move;
 
-import carousel.api.node.NodeNames;
+import carousel.api.internal.NodeNames;
 import carousel.service.satellite.internal.reach.Successors;
 import carousel.service.satellite.internal.roster.Notice;
 import java.util.ArrayList;

@@ -2,7 +2,7 @@ package carousel.service.satellite.internal.move;
 
 import carousel.api.CorosyncException;
 import carousel.api.CorosyncStatus;
-import carousel.api.node.NodeNames;
+import carousel.api.internal.NodeNames;
 import carousel.service.satellite.internal.reach.Successors;
 import carousel.service.satellite.internal.roster.Notice;
 import carousel.service.satellite.internal.roster.Roster;

@@ -1,6 +1,6 @@
 package carousel.service.satellite.internal.move;
 
-import carousel.api.node.NodeNames;
+import carousel.api.internal.NodeNames;
 import carousel.api.satellite.SatelliteOverview.Rebalancing;
 import carousel.api.satellite.SatelliteOverview.Rebalancing.State;
 import carousel.service.satellite.internal.config.RebalanceSettings;

@@ -1,12 +1,12 @@
 package carousel.service.satellite.internal.reach;
 
-import static carousel.api.diagnosis.Problem.Severity.CRITICAL;
-import static carousel.api.diagnosis.Problem.Severity.WARNING;
+import static carousel.api.internal.diagnosis.Problem.Severity.CRITICAL;
+import static carousel.api.internal.diagnosis.Problem.Severity.WARNING;
 
-import carousel.api.diagnosis.Problem;
 import carousel.api.internal.ServiceId;
 import carousel.api.internal.ServiceOffer;
 import carousel.api.internal.ServiceReport;
+import carousel.api.internal.diagnosis.Problem;
 import carousel.service.satellite.internal.config.Satellite;
 import carousel.service.satellite.internal.roster.Roster;
 import java.util.ArrayList;

@@ -18,9 +18,9 @@ import java.util.stream.Collectors;
 /**
  * Steers satellites to the parents that can connect to them. Use it on the event loop only.
  *
- * <p>The {@link Roster} knows nothing of {@link Reach}, because all parents must compute the same assignment, including
- * those of the previous release. Each decision here is local, and takes effect through a roster message: a parent
- * declines a satellite with UNABLE, and names a successor with RELEASED.
+ * <p>The {@link Roster} knows nothing of {@link Reach}, because all parents must compute the same assignment. Each
+ * decision here is local, and takes effect through a roster message: a parent declines a satellite with UNABLE, and names
+ * a successor with RELEASED.
  */
 public final class Successors {
     /**

@@ -82,7 +82,7 @@ public sealed interface Notice {
             String release,
             Instant certificateStart,
             long anchorId) {
-        /** Creates an outcome as a parent of release 0.8.0 reports it. */
+        /** Creates an outcome with unknown credentials. */
         public Outcome(
                 SatelliteStatus.State state, String reason, @Nullable Instant certificateExpiry, String release) {
             this(state, reason, certificateExpiry, release, Instant.EPOCH, 0);

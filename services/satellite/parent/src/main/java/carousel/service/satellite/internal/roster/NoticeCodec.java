@@ -21,6 +21,15 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The prefix and the padding make a notice a well-formed {@link RosterMessage} that has no effect: RESUME for node
  * 0, which does not exist.
+ *
+ * <p>For nodes of 0.8.0: they ignore the fields after those that they know, and send only padding there.
+ *
+ * <ul>
+ *   <li>A report and a response to PREPARE end with one more byte, whose absence marks a parent whose moves lose
+ *       messages. The report's first flag tells such a parent that rebalancing is off, so it stops that too.
+ *   <li>Outcomes end with their releases and then their credentials. 0.8.0 sends no credentials, and both releases omit
+ *       a tail that has no information.
+ * </ul>
  */
 public final class NoticeCodec {
     private static final byte[] PREFIX =
@@ -37,7 +46,7 @@ public final class NoticeCodec {
     private static final int UNPREPARED = 7;
     private static final int STAYED = 8;
 
-    // The last byte of a report. Release 0.8.0 has only its padding there, or nothing.
+    // The last byte of a report.
     private static final int REBALANCING_OFF = 1;
     private static final int REBALANCING_ON = 2;
 
@@ -67,7 +76,6 @@ public final class NoticeCodec {
     private static void writeBody(Encoder out, Notice notice) {
         if (notice instanceof Notice.Report report) {
             out.putByte(REPORT);
-            // Parents of release 0.8.0 read that rebalancing is off, so they stop it among themselves too.
             out.putBoolean(report.isEnabled() && !report.isLossless());
             out.putBoolean(report.isReady());
             writeIds(out, report.departures().keySet());
@@ -114,11 +122,9 @@ public final class NoticeCodec {
             if (hasCredentials
                     || outcomes.bySatellite().values().stream()
                             .anyMatch(outcome -> !outcome.release().isEmpty())) {
-                // Release 0.7.0 ignores this list.
                 out.putList(outcomes.bySatellite().values(), (outcome, list) -> list.putUtf(outcome.release()));
             }
             if (hasCredentials) {
-                // Release 0.8.0 ignores these fields.
                 for (Notice.Outcome outcome : outcomes.bySatellite().values()) {
                     out.putLong(outcome.certificateStart().toEpochMilli());
                     out.putLong(outcome.anchorId());
@@ -181,7 +187,7 @@ public final class NoticeCodec {
                 isEnabled || rebalancing == REBALANCING_ON, isReady, departures, pinned, rebalancing != 0);
     }
 
-    /** Returns the byte after the fields of release 0.8.0, or 0 if the notice comes from that release. */
+    /** Returns the optional last byte, or 0. */
     private static int addedByte(Decoder in) {
         ByteBuffer rest = in.rest();
         return rest.hasRemaining() ? rest.get() : 0;
@@ -200,7 +206,7 @@ public final class NoticeCodec {
             Instant expiry = expiryMillis > 0 ? Instant.ofEpochMilli(expiryMillis) : null;
             outcomes.put(satellite, new Notice.Outcome(STATES.get(state), reason, expiry, ""));
         }
-        // A notice of release 0.7.0 has only its padding here, which is shorter than a number.
+        // Without the releases, only the padding follows, which is shorter than a number.
         ByteBuffer rest = in.rest();
         Decoder releases = new Decoder(rest);
         if (rest.remaining() >= Integer.BYTES && releases.getInt() == satellites.size()) {
@@ -218,7 +224,7 @@ public final class NoticeCodec {
     private static void readCredentials(
             ByteBuffer rest, List<Integer> satellites, Map<Integer, Notice.Outcome> outcomes) {
         if (rest.remaining() < Integer.BYTES) {
-            return; // the padding of a notice of release 0.8.0
+            return; // only the padding
         }
         Decoder in = new Decoder(rest);
         for (int satellite : satellites) {

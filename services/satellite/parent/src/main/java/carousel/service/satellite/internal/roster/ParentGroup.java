@@ -2,10 +2,10 @@ package carousel.service.satellite.internal.roster;
 
 import carousel.api.cpg.Cpg;
 import carousel.api.cpg.GroupMember;
-import carousel.api.cpg.InternalGroup;
-import carousel.api.cpg.InternalGroupChange;
-import carousel.api.cpg.InternalGroupListener;
 import carousel.api.cpg.JoinRequest;
+import carousel.api.internal.cpg.InternalGroup;
+import carousel.api.internal.cpg.InternalGroupChange;
+import carousel.api.internal.cpg.InternalGroupListener;
 import carousel.api.loop.EventLoop;
 import carousel.common.group.RejoiningSession;
 import carousel.common.log.Futures;

@@ -1,6 +1,6 @@
 package carousel.service.satellite.internal.send;
 
-import carousel.api.cpg.GroupRelay;
+import carousel.api.internal.cpg.GroupRelay;
 
 /**
  * Pauses this node's senders while the parent forwards messages more slowly than they send. Otherwise the backlog would

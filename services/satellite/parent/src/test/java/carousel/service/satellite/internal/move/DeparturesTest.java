@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import carousel.api.node.NodeNames;
+import carousel.api.internal.NodeNames;
 import carousel.service.satellite.internal.reach.ReachTable;
 import carousel.service.satellite.internal.reach.Successors;
 import carousel.service.satellite.internal.roster.Notice;

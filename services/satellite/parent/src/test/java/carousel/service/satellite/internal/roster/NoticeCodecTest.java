@@ -44,7 +44,7 @@ class NoticeCodecTest {
     }
 
     @Test
-    void keepsTheFormatOfRelease030() {
+    void keepsTheShortestFormsOfRelease080() {
         assertFormat(
                 "06000000000100010000000001fffffffd0000000400000001000003e9",
                 new Notice.Report(true, false, Map.of(-3, 4), Set.of(1001), false));
@@ -91,7 +91,7 @@ class NoticeCodecTest {
     }
 
     @Test
-    void parentsOfEarlierReleasesReadAMessageWithoutEffect() {
+    void aNoticeIsARosterMessageWithoutEffect() {
         for (Notice notice : NOTICES) {
             RosterMessage message = RosterMessage.read(NoticeCodec.encode(notice));
             assertEquals(RosterMessage.Kind.RESUME, message.kind());

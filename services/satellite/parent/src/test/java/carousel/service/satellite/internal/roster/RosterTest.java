@@ -22,7 +22,7 @@ class RosterTest {
     private static SortedMap<Integer, Satellite> satellites(int count, Integer... parents) {
         SortedMap<Integer, Satellite> satellites = new TreeMap<>();
         for (int id = FIRST; id < FIRST + count; id++) {
-            satellites.put(id, new Satellite(id, "s" + id, new InetSocketAddress(0), List.of(parents)));
+            satellites.put(id, new Satellite(id, "s" + id, new InetSocketAddress(0), List.of(parents), List.of()));
         }
         return satellites;
     }

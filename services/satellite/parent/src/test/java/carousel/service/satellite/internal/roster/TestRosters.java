@@ -16,7 +16,9 @@ public final class TestRosters {
     public static Roster of(int parents, int satellites) {
         TreeMap<Integer, Satellite> all = new TreeMap<>();
         for (int id = FIRST; id < FIRST + satellites; id++) {
-            all.put(id, new Satellite(id, "s" + id, InetSocketAddress.createUnresolved("host", id), List.of()));
+            all.put(
+                    id,
+                    new Satellite(id, "s" + id, InetSocketAddress.createUnresolved("host", id), List.of(), List.of()));
         }
         Roster roster = new Roster(all);
         roster.parents(IntStream.rangeClosed(1, parents).boxed().toList(), true);
