@@ -21,7 +21,7 @@
   <dependencySets>
     <dependencySet>
       <outputDirectory/><useProjectArtifact>false</useProjectArtifact><unpack>true</unpack>
-      <unpackOptions><includes><include>carousel/launcher/jar/*.class</include></includes></unpackOptions>
+      <unpackOptions><includes><include>carousel/launcher/jar/*.class</include><include>carousel/text/TextFile.class</include></includes></unpackOptions>
       <includes><include>carousel:carousel.launcher</include></includes>
     </dependencySet>
   </dependencySets>

@@ -7,6 +7,7 @@
   <artifactId>carousel.distributor</artifactId>
   <name>Carousel Distributor</name>
   <dependencies>
+    <dependency><groupId>carousel</groupId><artifactId>carousel.text</artifactId><version>${project.version}</version></dependency>
     <dependency><groupId>org.cyclonedx</groupId><artifactId>cyclonedx-core-java</artifactId></dependency>
     <dependency><groupId>org.apache.commons</groupId><artifactId>commons-compress</artifactId></dependency>
     <dependency><groupId>org.eclipse.packager</groupId><artifactId>packager-rpm</artifactId><version>0.21.0</version></dependency>

@@ -9,13 +9,15 @@
   <properties><japicmp.skip>false</japicmp.skip><maven.javadoc.skip>false</maven.javadoc.skip></properties>
   <dependencies>
     <dependency><groupId>carousel</groupId><artifactId>carousel.api</artifactId><version>${project.version}</version></dependency>
-    <dependency><groupId>carousel</groupId><artifactId>carousel.blocks</artifactId><version>${project.version}</version></dependency>
+    <dependency><groupId>carousel</groupId><artifactId>carousel.blocks</artifactId><version>${project.version}</version>
+      <exclusions><exclusion><groupId>carousel</groupId><artifactId>carousel.text</artifactId></exclusion></exclusions></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
     <!-- ClusterNode.install and ClusterNode.context return its types. -->
     <dependency><groupId>org.osgi</groupId><artifactId>osgi.core</artifactId><version>8.0.0</version></dependency>
     <dependency><groupId>carousel</groupId><artifactId>carousel.runtime</artifactId><version>${project.version}</version><scope>runtime</scope></dependency>
     <!-- Applications get these two through carousel.runtime, outside their compile scope. -->
-    <dependency><groupId>carousel</groupId><artifactId>carousel.text</artifactId><version>${project.version}</version><scope>provided</scope></dependency>
+    <dependency><groupId>carousel</groupId><artifactId>carousel.text</artifactId><version>${project.version}</version><scope>provided</scope>
+      <exclusions><exclusion><groupId>com.google.code.gson</groupId><artifactId>gson</artifactId></exclusion></exclusions></dependency>
     <dependency><groupId>carousel</groupId><artifactId>carousel.framework</artifactId><version>${project.version}</version><scope>provided</scope>
       <exclusions><exclusion><groupId>org.apache.felix</groupId><artifactId>*</artifactId></exclusion></exclusions></dependency>
     <dependency><groupId>org.osgi</groupId><artifactId>osgi.annotation</artifactId><scope>provided</scope></dependency>
@@ -40,7 +42,7 @@
               <copy todir="${project.build.directory}/module"><fileset dir="${project.build.outputDirectory}"/></copy>
               <pathconvert property="module.path">
                 <restrict>
-                  <union><path refid="maven.runtime.classpath"/><file file="${carousel:carousel.framework:jar}"/></union>
+                  <union><path refid="maven.runtime.classpath"/><file file="${carousel:carousel.framework:jar}"/><file file="${carousel:carousel.text:jar}"/></union>
                   <name name="**/*.jar" handledirsep="true"/>
                 </restrict>
               </pathconvert>

@@ -24,6 +24,8 @@
     <dependency><groupId>carousel</groupId><artifactId>carousel.ipc</artifactId><version>${project.version}</version><scope>runtime</scope></dependency>
     <dependency><groupId>carousel</groupId><artifactId>carousel.knet</artifactId><version>${project.version}</version><scope>runtime</scope></dependency>
     <dependency><groupId>carousel</groupId><artifactId>carousel.loop</artifactId><version>${project.version}</version><scope>runtime</scope></dependency>
+    <dependency><groupId>carousel</groupId><artifactId>carousel.text</artifactId><version>${project.version}</version><scope>runtime</scope></dependency>
+    <dependency><groupId>carousel</groupId><artifactId>carousel.replacement</artifactId><version>${project.version}</version><scope>runtime</scope></dependency>
     <dependency><groupId>carousel</groupId><artifactId>carousel.metrics</artifactId><version>${project.version}</version><scope>runtime</scope></dependency>
     <dependency><groupId>carousel</groupId><artifactId>carousel.native</artifactId><version>${project.version}</version><scope>runtime</scope></dependency>
     <dependency><groupId>carousel</groupId><artifactId>carousel.service.cfg</artifactId><version>${project.version}</version><scope>runtime</scope></dependency>
@@ -37,6 +39,8 @@
     <dependency><groupId>io.netty</groupId><artifactId>netty-transport-native-epoll</artifactId><classifier>linux-x86_64</classifier><scope>runtime</scope></dependency>
     <dependency><groupId>io.netty</groupId><artifactId>netty-transport-native-epoll</artifactId><classifier>linux-aarch_64</classifier><scope>runtime</scope></dependency>
     <dependency><groupId>com.google.code.findbugs</groupId><artifactId>jsr305</artifactId><scope>runtime</scope></dependency>
+    <dependency><groupId>com.google.code.gson</groupId><artifactId>gson</artifactId><scope>runtime</scope>
+      <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions></dependency>
     <dependency><groupId>org.apache.felix</groupId><artifactId>org.apache.felix.scr</artifactId><scope>runtime</scope>
       <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions></dependency>
     <dependency><groupId>org.osgi</groupId><artifactId>org.osgi.service.component</artifactId><scope>runtime</scope>

@@ -4,8 +4,8 @@
   <modelVersion>4.0.0</modelVersion>
   <parent><groupId>carousel</groupId><artifactId>carousel</artifactId><version>0.9.0</version><relativePath>../..</relativePath></parent>
   <!--
-    The implementation behind carousel.embedded, as one jar. Java's module system allows a package in one jar only.
-    Several bundles have a copy of the same shared code, and Felix has a copy of the OSGi API that applications compile against.
+    The implementation behind carousel.embedded, as one jar. Felix has a copy of the OSGi API that applications compile against,
+    and Java's module system allows a package in one jar only.
   -->
   <artifactId>carousel.runtime</artifactId>
   <name>Carousel Runtime</name>
@@ -13,7 +13,7 @@
   <properties><carousel.build.inputs>launcher/distributions/common/defaults/start-levels.properties</carousel.build.inputs></properties>
   <dependencies>
     <!-- Everything in the scope "provided" is merged into the jar. -->
-    <dependency><groupId>carousel</groupId><artifactId>carousel.text</artifactId><version>${project.version}</version><scope>provided</scope></dependency>
+    <dependency><groupId>carousel</groupId><artifactId>carousel.tls</artifactId><version>${project.version}</version><scope>provided</scope></dependency>
     <dependency><groupId>carousel</groupId><artifactId>carousel.config</artifactId><version>${project.version}</version><scope>provided</scope></dependency>
     <dependency><groupId>carousel</groupId><artifactId>carousel.knet</artifactId><version>${project.version}</version><scope>provided</scope></dependency>
     <dependency><groupId>carousel</groupId><artifactId>carousel.totem</artifactId><version>${project.version}</version><scope>provided</scope></dependency>
@@ -32,6 +32,8 @@
       <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions></dependency>
     <!-- The others stay separate jars. The exclusions remove further copies of the OSGi API. -->
     <dependency><groupId>carousel</groupId><artifactId>carousel.api</artifactId><version>${project.version}</version><scope>runtime</scope></dependency>
+    <dependency><groupId>carousel</groupId><artifactId>carousel.text</artifactId><version>${project.version}</version><scope>runtime</scope>
+      <exclusions><exclusion><groupId>com.google.code.gson</groupId><artifactId>gson</artifactId></exclusion></exclusions></dependency>
     <dependency><groupId>carousel</groupId><artifactId>carousel.blocks</artifactId><version>${project.version}</version><scope>runtime</scope></dependency>
     <dependency><groupId>carousel</groupId><artifactId>carousel.loop</artifactId><version>${project.version}</version><scope>runtime</scope></dependency>
     <dependency><groupId>carousel</groupId><artifactId>carousel.framework</artifactId><version>${project.version}</version><scope>runtime</scope>
@@ -80,16 +82,6 @@
                   <exclude name="org/osgi/**"/>
                 </patternset>
               </unzip>
-              <!-- The jar keeps all of carousel.text, which carousel.embedded also uses, except what carousel.blocks has a copy of. -->
-              <delete dir="${project.build.directory}/blocks"/>
-              <mkdir dir="${project.build.directory}/blocks"/>
-              <unzip dest="${project.build.directory}/blocks">
-                <restrict><path refid="maven.runtime.classpath"/><name name="**/carousel.blocks*.jar" handledirsep="true"/></restrict>
-                <patternset includes="carousel/common/**,carousel/text/**"/>
-              </unzip>
-              <delete includeemptydirs="true">
-                <fileset dir="${project.build.outputDirectory}" includes="carousel/common/**,carousel/text/**"><present targetdir="${project.build.directory}/blocks"/></fileset>
-              </delete>
               <concat destfile="${project.build.outputDirectory}/META-INF/NOTICE" binary="true">
                 <zipentry zipfile="${org.apache.felix:org.apache.felix.framework:jar}" name="META-INF/NOTICE"/>
                 <zipentry zipfile="${org.apache.felix:org.apache.felix.log:jar}" name="META-INF/NOTICE"/>

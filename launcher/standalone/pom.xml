@@ -20,11 +20,12 @@
   <build>
     <plugins>
       <plugin>
-        <!-- The launcher takes a private copy of carousel.text, as the bundles do. -->
+        <!-- The launcher runs outside the framework, so it needs its own copy of carousel.text. -->
         <groupId>org.apache.maven.plugins</groupId><artifactId>maven-dependency-plugin</artifactId>
         <executions><execution><id>copy-settings-reader</id><phase>prepare-package</phase><goals><goal>unpack-dependencies</goal></goals>
           <configuration>
             <includeArtifactIds>carousel.text</includeArtifactIds><includes>carousel/common/**/*.class,carousel/text/**/*.class</includes>
+            <excludes>carousel/text/json/**</excludes>
             <outputDirectory>${project.build.outputDirectory}</outputDirectory>
             <overWriteReleases>true</overWriteReleases><overWriteSnapshots>true</overWriteSnapshots>
           </configuration>

@@ -20,11 +20,13 @@ if [ -n "$configuration" ]; then
         echo "compiler-need.sh: cannot read $configuration" >&2
         exit 1
     fi
-    # These features process every packet in Java. Without its zero bytes, UTF-16 is readable too.
-    feature=$(tr -d '\000' < "$configuration" | sed -n -E \
+    # These features process every packet in Java. Parsing the file would take another JVM, so this only searches for
+    # their names. A wrong result costs CPU time, and changes nothing else.
+    feature=$(sed -n -E \
         -e 's/^[[:space:]]*satellites[[:space:].{].*/satellites/Ip' \
         -e 's/^[[:space:]]*(maglev\.)?pool[[:space:].{].*/load balancing/Ip' \
-        -e 's/^[^#]*(transport|compression_model)[[:space:]]*:[[:space:]]*(tls|lzo2|lzma|bzip2)[[:space:]]*$/\2/Ip')
+        -e 's/^[^#]*(transport|compression_model)[[:space:]]*:[[:space:]]*(tls|lzo2|lzma|bzip2)[[:space:]]*$/\2/Ip' \
+        < "$configuration")
     [ -z "$feature" ] || need "corosync.conf uses $feature"
 fi
 

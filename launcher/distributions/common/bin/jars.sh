@@ -27,6 +27,15 @@ find_bundle() {
     done
 }
 
+# find_program NAME: sets bundle to its file, and classes to the class path of a program in it.
+find_program() {
+    classes=
+    for program_part in carousel.api carousel.text gson "$1"; do
+        find_bundle "$program_part"
+        classes=$bundle${classes:+:$classes}
+    done
+}
+
 # changed_jars FILE: prints the paths in lib and bundles whose status has changed since FILE was written. It follows
 # symbolic links. A replaced link shows as a change of its directory, unless lib or bundles is itself the link.
 changed_jars() {

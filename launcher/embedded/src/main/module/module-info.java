@@ -5,6 +5,7 @@ module carousel.embedded {
     requires transitive osgi.core;
     requires carousel.framework;
     requires carousel.runtime;
+    requires carousel.text;
     requires org.slf4j;
 
     // The automatic module carousel.runtime uses these modules, but cannot declare that itself.

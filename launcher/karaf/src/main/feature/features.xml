@@ -15,6 +15,7 @@
     <!-- Installed only if Karaf has no Declarative Services. Karaf's own scr feature would need a download. -->
     <bundle start-level="30" dependency="true">mvn:org.osgi/org.osgi.service.component/1.5.1</bundle>
     <bundle start-level="30" dependency="true">mvn:org.apache.felix/org.apache.felix.scr/${scr.version}</bundle>
+    <bundle start-level="55">mvn:com.google.code.gson/gson/${gson.version}</bundle>
     <bundle start-level="55">mvn:io.netty/netty-common/${netty.version}</bundle>
     <bundle start-level="55">mvn:io.netty/netty-buffer/${netty.version}</bundle>
     <bundle start-level="55">mvn:io.netty/netty-resolver/${netty.version}</bundle>
@@ -25,6 +26,8 @@
     <bundle start-level="55">mvn:io.netty/netty-transport-native-epoll/${netty.version}/jar/linux-aarch_64</bundle>
     <bundle start-level="55">mvn:carousel/carousel.karaf/${project.version}</bundle>
     <bundle start-level="60">mvn:carousel/carousel.api/${project.version}</bundle>
+    <bundle start-level="60">mvn:carousel/carousel.text/${project.version}</bundle>
+    <bundle start-level="60">mvn:carousel/carousel.replacement/${project.version}</bundle>
     <bundle start-level="60">mvn:carousel/carousel.blocks/${project.version}</bundle>
     <bundle start-level="60">mvn:carousel/carousel.config/${project.version}</bundle>
     <bundle start-level="60">mvn:carousel/carousel.loop/${project.version}</bundle>

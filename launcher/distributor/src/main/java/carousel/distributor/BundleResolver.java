@@ -9,9 +9,10 @@ import aQute.lib.utf8properties.UTF8Properties;
 import biz.aQute.resolve.BndResolver;
 import biz.aQute.resolve.ResolveProcess;
 import biz.aQute.resolve.ResolverLogger;
+import carousel.text.TextFile;
 import java.io.File;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -27,6 +28,8 @@ import org.osgi.service.resolver.ResolutionException;
 
 /** Selects the bundles that a bndrun file requires, with bnd's resolver. */
 final class BundleResolver {
+    private static final int MAX_RUN_FILE_BYTES = 1 << 20;
+
     /** Matches the instructions that affect the selection, and the names of the user's macros. */
     private static final Pattern KNOWN_KEY = Pattern.compile(
             "-(run(requires|blacklist|systempackages|providedcapabilities)|resolve)(\\..*)?|(?!run)\\w[\\w.]*");
@@ -89,8 +92,12 @@ final class BundleResolver {
         if (!Files.isRegularFile(run)) {
             throw new IllegalArgumentException(run + " does not exist");
         }
-        // bnd would take a byte-order mark as part of the first line.
-        String text = new String(Files.readAllBytes(run), StandardCharsets.UTF_8).replaceFirst("^\\x{FEFF}", "");
+        String text;
+        try {
+            text = TextFile.read(run, MAX_RUN_FILE_BYTES);
+        } catch (FileSystemException e) {
+            throw new IllegalArgumentException(e.getMessage(), e);
+        }
         File directory = run.toAbsolutePath().resolveSibling("").toFile();
         UTF8Properties instructions = new UTF8Properties();
         instructions.load(text, run.toFile(), settings);
@@ -98,12 +105,12 @@ final class BundleResolver {
         if (!settings.isOk()) {
             throw new IllegalArgumentException(run + " is invalid: " + String.join("; ", settings.getErrors()));
         }
-        // A misspelt instruction, or a file in UTF-16, would otherwise give a distribution without that feature.
+        // A misspelt instruction would otherwise give a distribution without that feature.
         for (Object key : settings.getProperties().keySet()) {
             if (!KNOWN_KEY.matcher(key.toString()).matches()) {
                 throw new IllegalArgumentException(run + " has the unsupported instruction \""
                         + key.toString().replaceAll("[^ -~]", "?")
-                        + "\". Use -runrequires.NAME, and save the file as UTF-8");
+                        + "\". Use -runrequires.NAME");
             }
         }
         if (settings.getProperties().keySet().stream()

@@ -197,17 +197,13 @@ class DebianPackageTest {
 
     @ParameterizedTest
     @CsvSource({
-        "0.6.0+1.0.0+lean, 0.7.0+full, 1",
-        "0.6.0+1.0.0+lean, 1:0.7.0+1.0.0+lean, 0",
-        "0.6.0+git1.a+full, 0.7.0+full, 0",
-        "0.6.0, 0.7.0+git1.a+full, 0",
+        "0.8.0+git1.a+full, 0.9.0+full, 0",
         "0.7.0+git1.a+satellite, 0.8.0+full, 1",
         "0.7.0+satellite, 1:0.8.0+1.0.0+edge, 0"
     })
-    void stockPackageUpgradesNeitherASatelliteNorACustomOneWithoutEpoch(String installed, String next, int status)
-            throws Exception {
+    void stockPackageDoesNotUpgradeASatellite(String installed, String next, int status) throws Exception {
         String script = PackageLayout.script(PACKAGING.resolve("control/preinst"), PACKAGING.resolveSibling(""));
-        String guard = script.substring(0, script.indexOf('\n', script.lastIndexOf("keep_custom_package")));
+        String guard = script.substring(0, script.indexOf('\n', script.lastIndexOf("keep_satellite")));
         assertEquals(
                 status,
                 new ProcessBuilder("sh", "-c", guard, "preinst", "upgrade", installed, next)

@@ -1,7 +1,7 @@
 package carousel.embedded;
 
 import carousel.api.config.ConfigurationException;
-import carousel.api.config.ConfigurationReader;
+import carousel.api.internal.config.ConfigurationReader;
 import carousel.embedded.internal.Deadline;
 import carousel.embedded.internal.RequiredSettings;
 import carousel.embedded.internal.StateOptions;

@@ -331,7 +331,7 @@ public final class NodeBuilder {
     /**
      * Sets how long a member may be silent before the others form a ring without it. This sets {@code totem.token} and
      * makes it independent of the number of members. The default is 3 seconds, and longer in a ring with Corosync
-     * daemons or nodes of an earlier release. Choose a timeout above the application's longest garbage collection pause.
+     * daemons. Choose a timeout above the application's longest garbage collection pause.
      *
      * @throws IllegalArgumentException if the timeout is not between 500 ms and 10 minutes
      */

@@ -24,11 +24,11 @@ final class NodeCoordination {
     static Coordinator open(Cpg cpg, NodeStatus node, NodeHome home) {
         StateOptions options = home.options();
         home.members().ifPresent(RingMembers::awaitCallers);
-        Collection<Integer> founders = home.members().isPresent()
-                ? home.members().get().founders()
+        Collection<Integer> initialVoters = home.members().isPresent()
+                ? home.members().get().initialVoters()
                 : node.nodeNames().keySet();
         Coordinator.Builder builder = Coordinator.builder(cpg)
-                .voters(founders.stream().mapToInt(Integer::intValue).toArray())
+                .voters(initialVoters.stream().mapToInt(Integer::intValue).toArray())
                 .revocationTimeout(options.revocationTimeout());
         String owner = "node " + Integer.toUnsignedString(node.nodeId()) + " of cluster \"" + node.clusterName() + "\"";
         home.dataDirectory()

@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import carousel.api.internal.SubsystemLog;
+import carousel.api.internal.log.Priority;
 import carousel.api.knet.LinkStatus;
-import carousel.api.log.Priority;
 import carousel.embedded.RecordedLog.Line;
 import carousel.framework.FaultInjector;
 import carousel.framework.LoopbackNetwork;

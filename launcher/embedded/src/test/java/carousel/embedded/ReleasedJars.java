@@ -11,13 +11,16 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Prefers the classes of a release's jars carousel.embedded and carousel.blocks, and links its own copy of {@link
- * UpgradeApplication} against them. The ring's bundles are the current ones.
+ * UpgradeApplication} against them. The ring's bundles are the current ones, and so are all classes that the API still
+ * has.
  */
 final class ReleasedJars extends URLClassLoader {
     static final ClassLoader CURRENT = ReleasedJars.class.getClassLoader();
 
     ReleasedJars(String release) throws IOException {
-        super(new URL[] {jar("carousel.embedded", release), jar("carousel.blocks", release)}, CURRENT);
+        super(
+                new URL[] {jar("carousel.embedded", release), jar("carousel.blocks", release)},
+                new URLClassLoader(new URL[] {jar("carousel.api", release)}, CURRENT));
     }
 
     private static URL jar(String name, String release) throws IOException {

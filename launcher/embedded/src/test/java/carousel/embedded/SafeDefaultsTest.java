@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import carousel.api.config.ConfigurationReader;
+import carousel.api.internal.config.ConfigurationReader;
 import carousel.blocks.Codec;
 import carousel.blocks.Coordinator;
 import carousel.embedded.internal.RequiredSettings;

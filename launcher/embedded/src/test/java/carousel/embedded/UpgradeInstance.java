@@ -21,7 +21,7 @@ public interface UpgradeInstance extends AutoCloseable {
 
     Map<String, String> entries();
 
-    /** Sets an entry with a short time to live. Needs release 0.5.0. */
+    /** Sets an entry with a short time to live. */
     void putBriefly(String key);
 
     /** Sets an entry that lives for a second, and then changes it by compare-and-set. */
@@ -30,7 +30,6 @@ public interface UpgradeInstance extends AutoCloseable {
     /** Needs release 0.9.0. */
     boolean isUpgraded();
 
-    /** Needs release 0.4.0, as does {@link #restore}. */
     void backup(Path file) throws IOException;
 
     void restore(Path file) throws IOException;

@@ -51,7 +51,12 @@ public final class BundleIndex {
 
     /** The jars that are not installed as bundles: the framework, and those used directly from the class path. */
     private static final Set<String> EXCLUDED = Set.of(
-            "org.apache.felix.framework", "slf4j.api", "carousel.framework", "carousel.logging", "carousel.text");
+            "org.apache.felix.framework",
+            "slf4j.api",
+            "carousel.framework",
+            "carousel.logging",
+            "carousel.text",
+            "carousel.tls");
 
     /**
      * One bundle in the index.

@@ -133,13 +133,6 @@ final class FaultInjectingTransport implements TransportProvider {
             }
         }
 
-        /** Handles the deprecated form of {@link #portClosed}, which a transport built for 0.2.0 calls. */
-        @Override
-        @SuppressWarnings("deprecation")
-        public void refused(TransportLink link, String reason) {
-            portClosed(link, reason);
-        }
-
         /** Returns the wrapper of a real link, or null if there is none. */
         @SuppressWarnings("ReferenceEquality") // Links are compared by identity.
         private @Nullable Link find(TransportLink link) {

@@ -1,6 +1,6 @@
 package carousel.framework;
 
-import carousel.api.os.ProcessControl;
+import carousel.api.internal.os.ProcessControl;
 import carousel.api.transport.TransportProvider;
 import java.util.Collection;
 import java.util.Dictionary;

@@ -1,8 +1,8 @@
 package carousel.framework;
 
 import carousel.api.config.ConfigurationException;
-import carousel.api.config.ConfigurationReader;
-import carousel.api.node.ExitStatus;
+import carousel.api.internal.ExitStatus;
+import carousel.api.internal.config.ConfigurationReader;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;

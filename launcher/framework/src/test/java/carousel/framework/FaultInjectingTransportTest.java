@@ -101,13 +101,6 @@ class FaultInjectingTransportTest {
     }
 
     @Test
-    @SuppressWarnings("deprecation")
-    void forwardsClosedPortFromTransportOfEarlierRelease() {
-        real.listener.refused(real, "Connection refused");
-        assertEquals(List.of("refused"), events);
-    }
-
-    @Test
     void forwardsKeysReconnectsAndAuthenticationFailures() {
         endpoint.useKeys(LinkKeys.NONE);
         link.reconnect();

@@ -4,6 +4,7 @@ import carousel.launcher.resident.SpawnHelper;
 import carousel.logging.FileSink;
 import carousel.logging.LineFormat;
 import carousel.logging.NodeLog;
+import carousel.text.command.CommandFailure;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
@@ -50,8 +51,8 @@ public final class Main {
                 case VERSION -> print("Carousel " + Version.text() + "\n");
                 case RUN -> run(Path.of(home), arguments);
             };
-        } catch (NodeArguments.UsageException e) {
-            System.err.println("carousel-node: " + e.getMessage() + " (see \"carousel-node --help\")");
+        } catch (CommandFailure e) {
+            System.err.println(e.message() + " (see \"carousel-node --help\")");
             status = NodeFailure.OTHER;
         } catch (NodeFailure e) {
             status = exit(e);

@@ -1,11 +1,14 @@
 package carousel.launcher;
 
+import carousel.text.command.CommandFailure;
+import carousel.text.command.Getopt;
+import carousel.text.command.Getopt.LongOption;
 import java.nio.file.Path;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The command line of {@code carousel-node}. It is parsed without a library, because an annotation-based parser would
- * take a tenth of the node's startup time.
+ * The command line of {@code carousel-node}.
  *
  * @param request the requested action
  * @param configuration the path of {@code corosync.conf}, or null for the distribution's own
@@ -61,70 +64,57 @@ record NodeArguments(
               255  another node killed this one
             """;
 
+    // Control characters stand for the options that have no short form.
+    private static final char NODE = 1;
+    private static final char STATE = 2;
+    private static final char ETC = 3;
+    private static final char DEPLOY = 4;
+    private static final char PROCESS_NAME = 5;
+    private static final char PARENT_PIPE = 6;
+    private static final String LETTERS = "c:l:fhvV\1:\2:\3:\4:\5:";
+    private static final List<LongOption> NAMES = List.of(
+            new LongOption("configuration", 'c'),
+            new LongOption("node", NODE),
+            new LongOption("state", STATE),
+            new LongOption("etc", ETC),
+            new LongOption("deploy", DEPLOY),
+            new LongOption("process-name", PROCESS_NAME),
+            new LongOption("parent-pipe", PARENT_PIPE),
+            new LongOption("help", 'h'),
+            new LongOption("version", 'v'));
+
     enum Request {
         RUN,
         HELP,
         VERSION
     }
 
-    /** A usage error. The message is shown to the user. */
-    static final class UsageException extends Exception {
-        private static final long serialVersionUID = 1L;
-
-        UsageException(String message) {
-            super(message);
+    /**
+     * Parses the arguments.
+     *
+     * @throws CommandFailure for a usage error
+     */
+    static NodeArguments parse(String... arguments) throws CommandFailure {
+        Getopt line = Getopt.parseUnabbreviated("carousel-node", LETTERS, NAMES, List.of(arguments));
+        if (!line.operands().isEmpty()) {
+            throw new CommandFailure(
+                    "carousel-node: unexpected argument '" + line.operands().getFirst() + "'");
         }
+        Request request = line.has('h') ? Request.HELP : line.has('v') || line.has('V') ? Request.VERSION : Request.RUN;
+        return new NodeArguments(
+                request,
+                path(line, 'c'),
+                line.last(NODE),
+                path(line, STATE),
+                path(line, ETC),
+                path(line, DEPLOY),
+                path(line, 'l'),
+                line.last(PROCESS_NAME),
+                line.has(PARENT_PIPE));
     }
 
-    /** Parses the arguments. A long option also accepts the form {@code --option=value}. */
-    static NodeArguments parse(String... arguments) throws UsageException {
-        Request request = Request.RUN;
-        Path configuration = null;
-        String nodeName = null;
-        Path state = null;
-        Path etc = null;
-        Path deploy = null;
-        Path pidFile = null;
-        String processName = null;
-        boolean parentPipe = false;
-        for (int i = 0; i < arguments.length; i++) {
-            String argument = arguments[i];
-            int equals = argument.startsWith("--") ? argument.indexOf('=') : -1;
-            String option = equals < 0 ? argument : argument.substring(0, equals);
-            String value = equals < 0 ? null : argument.substring(equals + 1);
-            switch (option) {
-                case "-c", "--configuration", "-l", "--node", "--state", "--etc", "--deploy", "--process-name" -> {
-                    if (value == null) {
-                        if (++i == arguments.length) {
-                            throw new UsageException(option + " needs a value");
-                        }
-                        value = arguments[i];
-                    }
-                    switch (option) {
-                        case "--node" -> nodeName = value;
-                        case "--state" -> state = Path.of(value);
-                        case "--etc" -> etc = Path.of(value);
-                        case "--deploy" -> deploy = Path.of(value);
-                        case "-l" -> pidFile = Path.of(value);
-                        case "--process-name" -> processName = value;
-                        default -> configuration = Path.of(value);
-                    }
-                }
-                case "-f", "--parent-pipe", "-h", "--help", "-v", "-V", "--version" -> {
-                    if (value != null) {
-                        throw new UsageException(option + " takes no value");
-                    }
-                    switch (option) {
-                        case "-f" -> {}
-                        case "--parent-pipe" -> parentPipe = true;
-                        case "-v", "-V", "--version" -> request = Request.VERSION;
-                        default -> request = Request.HELP;
-                    }
-                }
-                default -> throw new UsageException("unknown option \"" + argument + "\"");
-            }
-        }
-        return new NodeArguments(
-                request, configuration, nodeName, state, etc, deploy, pidFile, processName, parentPipe);
+    private static @Nullable Path path(Getopt line, char option) {
+        String value = line.last(option);
+        return value == null ? null : Path.of(value);
     }
 }

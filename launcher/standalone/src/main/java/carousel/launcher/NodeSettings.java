@@ -84,6 +84,8 @@ record NodeSettings(
         }
         all.put(Constants.FRAMEWORK_STORAGE, cache(work).toString());
         all.replace("felix.fileinstall.tmpdir", state + "/tmp", work + "/tmp");
+        // A copy of the defaults of 0.8.0 has this value, with which File Install would never scan again.
+        all.remove("felix.fileinstall.poll", "0");
         // Without NIO, File Install reports every file as changed at each recursive scan.
         if ("recurse".equals(all.get("felix.fileinstall.subdir.mode"))) {
             all.put("felix.fileinstall.disableNio2", "false");
@@ -119,7 +121,7 @@ record NodeSettings(
         Path template = files().file("corosync.conf");
         Path filled = work.resolve("corosync.conf");
         try {
-            // ISO 8859-1 preserves every byte, so that the configuration reader can check the encoding.
+            // ISO 8859-1 preserves every byte, and corosync.conf may contain any.
             String text = Files.readString(template, StandardCharsets.ISO_8859_1);
             String bytesOfName = new String(name.getBytes(StandardCharsets.UTF_8), StandardCharsets.ISO_8859_1);
             Files.writeString(

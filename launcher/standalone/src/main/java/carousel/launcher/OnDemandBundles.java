@@ -1,11 +1,14 @@
 package carousel.launcher;
 
+import carousel.text.ConfigLine;
+import carousel.text.ConfigParser;
 import carousel.text.value.Booleans;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -46,6 +49,7 @@ final class OnDemandBundles {
     private static final String FILE_PREFIX = "carousel.on-demand-file.";
     private static final String WORDS_FOR_ALL = WORDS_PREFIX + "all";
     private static final long LOCK_TIMEOUT_SECONDS = 30;
+    private static final int MAX_CONFIGURATION_BYTES = 4 << 20;
 
     private final Map<String, String> properties;
 
@@ -70,14 +74,14 @@ final class OnDemandBundles {
 
     /** Returns false if the bundle must start with the node. Otherwise keeps it from starting until it is needed. */
     boolean postpone(Bundle bundle) throws BundleException {
-        Set<String> words = ConfigurationWords.of(properties.getOrDefault(WORDS_PREFIX + bundle.getSymbolicName(), ""));
+        Set<String> words = words(properties.getOrDefault(WORDS_PREFIX + bundle.getSymbolicName(), ""));
         if (words.isEmpty()) {
             return false;
         }
         if (bundle.adapt(BundleStartLevel.class).isPersistentlyStarted()) {
             bundle.stop(); // The prebuilt bundle cache comes from a run with all bundles.
         }
-        words.addAll(ConfigurationWords.of(properties.getOrDefault(WORDS_FOR_ALL, "")));
+        words.addAll(words(properties.getOrDefault(WORDS_FOR_ALL, "")));
         waiting.put(bundle, words);
         return true;
     }
@@ -99,7 +103,7 @@ final class OnDemandBundles {
     }
 
     private List<Bundle> configured(Path configuration) throws IOException {
-        List<Bundle> named = named(ConfigurationWords.read(configuration));
+        List<Bundle> named = named(wordsIn(configuration));
         List<Bundle> needed = new ArrayList<>();
         for (Bundle bundle : waiting.keySet()) {
             String file = properties.get(FILE_PREFIX + bundle.getSymbolicName());
@@ -108,6 +112,35 @@ final class OnDemandBundles {
             }
         }
         return needed;
+    }
+
+    /** Returns the words in the names and values of a corosync.conf, which show the features that it may use. */
+    private static Set<String> wordsIn(Path configuration) throws IOException {
+        // The engine could not read a pipe again.
+        if (!Files.isRegularFile(configuration) || Files.size(configuration) > MAX_CONFIGURATION_BYTES) {
+            throw new IOException(configuration + " is not a regular file, or is too large");
+        }
+        Set<String> words = new HashSet<>();
+        for (ConfigParser parser = new ConfigParser(Files.readAllBytes(configuration)); parser.hasNext(); ) {
+            ConfigLine line = parser.next();
+            words.addAll(words(line.name() + " " + line.value()));
+        }
+        return words;
+    }
+
+    /** Splits a text into its runs of letters and digits. */
+    private static Set<String> words(String text) {
+        Set<String> words = new HashSet<>();
+        int begin = 0;
+        for (int end = 0; end <= text.length(); end++) {
+            if (end == text.length() || !Character.isLetterOrDigit(text.charAt(end))) {
+                if (end > begin) {
+                    words.add(text.substring(begin, end));
+                }
+                begin = end + 1;
+            }
+        }
+        return words;
     }
 
     /** Registers the two services, and watches for bundles that a user starts or uninstalls. */
@@ -129,7 +162,7 @@ final class OnDemandBundles {
     }
 
     private void startInBackground(String text) {
-        List<Bundle> named = named(ConfigurationWords.of(text));
+        List<Bundle> named = named(words(text));
         // A burst of calls must not create a thread each, so only the first one for a bundle counts.
         named.removeIf(bundle -> !requested.add(bundle));
         if (!named.isEmpty()) {
@@ -150,7 +183,7 @@ final class OnDemandBundles {
     }
 
     private void start(String text) {
-        start(named(ConfigurationWords.of(text)));
+        start(named(words(text)));
     }
 
     private List<Bundle> named(Set<String> words) {

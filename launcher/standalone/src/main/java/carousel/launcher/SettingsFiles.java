@@ -2,6 +2,7 @@ package carousel.launcher;
 
 import carousel.text.SettingsFile;
 import java.io.IOException;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Properties;
@@ -49,7 +50,11 @@ final class SettingsFiles {
         if (Files.exists(userFile)) {
             Properties user = load(userFile);
             if (Files.exists(earlier(name))) {
-                user.entrySet().removeAll(load(earlier(name)).entrySet());
+                Properties installed = load(earlier(name));
+                if (!user.equals(installed)) {
+                    installed.remove("felix.fileinstall.poll"); // Users choose its old default, too.
+                }
+                user.entrySet().removeAll(installed.entrySet());
             }
             all.putAll(user);
         }
@@ -84,7 +89,9 @@ final class SettingsFiles {
     }
 
     private static NodeFailure unreadable(Path file, IOException reason) {
-        return new NodeFailure(
-                NodeFailure.OTHER, "the settings in " + file + " cannot be read: " + NodeFailure.reason(reason));
+        String text = reason instanceof FileSystemException named && named.getReason() != null
+                ? named.getReason()
+                : NodeFailure.reason(reason);
+        return new NodeFailure(NodeFailure.OTHER, "the settings in " + file + " cannot be read: " + text);
     }
 }

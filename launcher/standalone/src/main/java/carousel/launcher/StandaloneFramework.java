@@ -95,9 +95,6 @@ final class StandaloneFramework {
                         "the distribution's lib directory has no OSGi framework; unpack the distribution" + " again"));
         Path work = stateDirectory.workDirectory();
         Map<String, String> properties = settings.frameworkProperties(work);
-        properties.put(
-                EarlierProcess.PROPERTY,
-                Boolean.toString(EarlierProcess.hasUnstoredPromises(NodeSettings.cache(stateDirectory.path()))));
         Path prepared = settings.preparedCache();
         boolean isRestored = prepared != null && PreparedCache.restore(prepared, NodeSettings.cache(work));
         if (!isRestored) {
@@ -114,7 +111,6 @@ final class StandaloneFramework {
         exitThread.start();
         try {
             node.framework.init(node::frameworkEvent);
-            EarlierProcess.mark(NodeSettings.cache(work));
             BundleContext context = node.framework.getBundleContext();
             context.addFrameworkListener(node::frameworkEvent);
             node.readiness.watch(context);

@@ -1,6 +1,6 @@
 /**
  * Starts a node: parses the options, owns the state directory, and runs the OSGi framework of a distribution.
- * docs/protocol/osgi-properties.md lists what it offers to the bundles.
+ * launcher/standalone/spec/osgi-properties.md lists what it offers to the bundles.
  */
 @NullMarked
 package carousel.launcher;

@@ -2,6 +2,7 @@ package carousel.launcher;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import carousel.text.command.CommandFailure;
 import java.io.IOException;
 import java.nio.charset.Charset;
 import java.nio.file.Files;
@@ -23,7 +24,7 @@ class CompilerAdviceTest {
     private CompilerAdvice advice;
 
     @BeforeEach
-    void install(@TempDir Path directory) throws IOException, NodeArguments.UsageException {
+    void install(@TempDir Path directory) throws IOException, CommandFailure {
         home = directory.resolve("my node");
         write(SCRIPT, Files.readString(Path.of("../distributions/common", SCRIPT)));
         write("bundles/LIST", "carousel.engine-0.4.0.jar\nnetty-common-4.2.21.Final.jar\n");
@@ -71,8 +72,8 @@ class CompilerAdviceTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"UTF-8", "UTF-16", "UTF-16LE", "ISO-8859-1"})
-    void findsTlsLinksInAnyEncoding(String encoding) throws IOException {
+    @ValueSource(strings = {"UTF-8", "ISO-8859-1"})
+    void findsTlsLinksAmongAnyBytes(String encoding) throws IOException {
         String text = "totem {\r\n  # gr\u00fcn\r\n\tknet_transport:tls \r\n}\r\n";
         Files.writeString(home.resolve("corosync.conf"), text, Charset.forName(encoding));
         assertEquals(Optional.of("corosync.conf uses tls"), advice.reasonToOptimise());

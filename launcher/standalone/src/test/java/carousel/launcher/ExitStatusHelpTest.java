@@ -3,7 +3,7 @@ package carousel.launcher;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import carousel.api.node.ExitStatus;
+import carousel.api.internal.ExitStatus;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.util.List;

@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import carousel.launcher.NodeArguments.Request;
-import carousel.launcher.NodeArguments.UsageException;
+import carousel.text.command.CommandFailure;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 
@@ -103,15 +103,17 @@ class NodeArgumentsTest {
 
     @Test
     void reportsInvalidArguments() {
-        assertEquals("unknown option \"--foo\"", usageError("--foo"));
-        assertEquals("unknown option \"corosync.conf\"", usageError("corosync.conf"));
-        assertEquals("unknown option \"--nodes=x\"", usageError("--nodes=x"));
-        assertEquals("-c needs a value", usageError("--parent-pipe", "-c"));
-        assertEquals("--parent-pipe takes no value", usageError("--parent-pipe=yes"));
+        assertEquals("carousel-node: unrecognized option '--foo'", usageError("--foo"));
+        assertEquals("carousel-node: unexpected argument 'corosync.conf'", usageError("corosync.conf"));
+        assertEquals("carousel-node: unrecognized option '--nodes'", usageError("--nodes=x"));
+        assertEquals("carousel-node: unrecognized option '--et'", usageError("--et", "x"));
+        assertEquals("carousel-node: option requires an argument -- 'c'", usageError("--parent-pipe", "-c"));
+        assertEquals(
+                "carousel-node: option '--parent-pipe' doesn't allow an argument", usageError("--parent-pipe=yes"));
     }
 
     private static String usageError(String... words) {
-        return String.valueOf(assertThrows(UsageException.class, () -> NodeArguments.parse(words))
+        return String.valueOf(assertThrows(CommandFailure.class, () -> NodeArguments.parse(words))
                 .getMessage());
     }
 }

@@ -2,14 +2,13 @@ package carousel.launcher;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
@@ -80,25 +79,38 @@ class NodeSettingsTest {
         assertEquals(home + "/etc/x", properties.get("more"));
     }
 
+    @Test
+    void onlyTheUsersOwnPollIntervalOverridesTheDefault() throws Exception {
+        Path defaults = Path.of("../distributions/common/defaults");
+        String installed = Files.readString(defaults.resolve("earlier/framework.properties"));
+        Files.writeString(
+                Files.createDirectories(home.resolve("defaults/earlier")).resolve("framework.properties"), installed);
+        Files.writeString(
+                home.resolve("defaults/framework.properties"),
+                Files.readString(defaults.resolve("framework.properties")));
+
+        assertEquals("3000", pollIntervalWith(installed));
+        assertEquals("500", pollIntervalWith("felix.fileinstall.poll=500"));
+        assertNull(pollIntervalWith("felix.fileinstall.poll=0"));
+    }
+
+    private @Nullable String pollIntervalWith(String usersFile) throws Exception {
+        Files.writeString(home.resolve("etc/framework.properties"), usersFile);
+        return settings(null, null).frameworkProperties().get("felix.fileinstall.poll");
+    }
+
     /** A byte-order mark must not hide the first key, which could be the one that requires signatures. */
     @Test
     void settingsAreReadAsEditorsSaveThem() throws Exception {
         Path file = home.resolve("etc/framework.properties");
         String text = "office=B\u00fcro\r\nmore=2\r\n";
-        for (Charset charset : List.of(StandardCharsets.UTF_8, StandardCharsets.UTF_16LE, StandardCharsets.UTF_16BE)) {
-            Files.write(file, ("\ufeff" + text).getBytes(charset));
-            Map<String, String> properties = settings(null, null).frameworkProperties();
-            assertEquals("B\u00fcro", properties.get("office"), charset.name());
-            assertEquals("2", properties.get("more"), charset.name());
-        }
-        Files.write(file, text.getBytes(StandardCharsets.ISO_8859_1));
+        Files.writeString(file, "\ufeff" + text);
         assertEquals("B\u00fcro", settings(null, null).frameworkProperties().get("office"));
-        Files.write(file, text.getBytes(StandardCharsets.UTF_16LE));
+        Files.writeString(file, text, StandardCharsets.ISO_8859_1);
         NodeFailure failure =
                 assertThrows(NodeFailure.class, () -> settings(null, null).frameworkProperties());
         assertEquals(
-                "the settings in " + file + " cannot be read: it contains zero bytes, like UTF-16 without a byte-order"
-                        + " mark; save it as UTF-8",
+                "the settings in " + file + " cannot be read: it is not UTF-8 text; save it as UTF-8",
                 failure.getMessage());
     }
 

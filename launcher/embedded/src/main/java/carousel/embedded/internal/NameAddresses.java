@@ -1,6 +1,6 @@
 package carousel.embedded.internal;
 
-import carousel.api.os.JvmResolver;
+import carousel.api.internal.os.JvmResolver;
 import java.net.InetAddress;
 import java.net.NetworkInterface;
 import java.net.SocketException;

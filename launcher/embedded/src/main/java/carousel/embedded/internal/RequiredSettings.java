@@ -2,7 +2,7 @@ package carousel.embedded.internal;
 
 import carousel.api.config.ClusterConfiguration;
 import carousel.api.crypto.CryptoSettings;
-import carousel.api.os.JvmResolver;
+import carousel.api.internal.os.JvmResolver;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.nio.file.Path;

@@ -1,9 +1,6 @@
 package carousel.karaf.internal;
 
 import carousel.api.process.ThreadPools;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.Map;
 import java.util.function.IntConsumer;
 import org.osgi.annotation.bundle.Header;
@@ -31,26 +28,10 @@ public final class KarafHost implements BundleActivator {
         setDefault(context, "carousel.state", context.getProperty("karaf.data") + "/carousel");
         // Carousel's own shell server would bypass Karaf's users and roles.
         setDefault(context, "carousel.shell.server", "false");
-        System.setProperty("carousel.unstored.promises", Boolean.toString(mayFollowEarlierRelease(context)));
         // Use a new thread: the caller is the event loop or the engine's startup, and stopping the engine waits for
         // both.
         IntConsumer exit = status -> ThreadPools.startWhenPossible("carousel-stop", () -> stopEngine(context, status));
         context.registerService(IntConsumer.class, exit, FrameworkUtil.asDictionary(Map.of("carousel.exit", true)));
-    }
-
-    /**
-     * Returns whether the node has run before this bundle was installed or updated. It may then have run a release
-     * before 0.7.0, which made the promises of the quorum lease with every file and stored none (protocol rule O-19).
-     */
-    private static boolean mayFollowEarlierRelease(BundleContext context) {
-        boolean isNewRevision = true;
-        try {
-            isNewRevision = context.getDataFile("started-" + context.getBundle().getLastModified())
-                    .createNewFile();
-        } catch (IOException e) {
-            LOG.debug("Cannot mark the bundle's data area, so each start may wait as after an upgrade", e);
-        }
-        return isNewRevision && Files.isDirectory(Path.of(context.getProperty("carousel.state")));
     }
 
     /**

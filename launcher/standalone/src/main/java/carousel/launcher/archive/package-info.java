@@ -1,4 +1,7 @@
-/** Creates and uses the JVM's class archive, with which a node starts faster. */
+/**
+ * Creates and uses the JVM's class archive, with which a node starts faster. See
+ * launcher/standalone/spec/packaging.md.
+ */
 @NullMarked
 package carousel.launcher.archive;
 

@@ -1,5 +1,6 @@
 package carousel.launcher.jar;
 
+import carousel.text.TextFile;
 import java.io.IOException;
 import java.lang.reflect.InvocationTargetException;
 import java.net.MalformedURLException;
@@ -19,6 +20,7 @@ import java.util.stream.Stream;
  */
 public final class JarProgram {
     private static final int CANNOT_RUN = 1;
+    private static final int MAX_OPTIONS_BYTES = 1 << 20;
 
     private JarProgram() {}
 
@@ -31,10 +33,9 @@ public final class JarProgram {
             distribution.unpack(home);
             System.setProperty("carousel.home", home.toString());
             Path options = home.resolve("etc/jvm.options"); // The user's optional override.
-            for (String option :
-                    Files.readAllLines(Files.exists(options) ? options : home.resolve("defaults/jvm.options"))) {
-                setProperty(option.replace("\ufeff", "").strip()); // Strip a byte-order mark.
-            }
+            TextFile.read(Files.exists(options) ? options : home.resolve("defaults/jvm.options"), MAX_OPTIONS_BYTES)
+                    .lines()
+                    .forEach(option -> setProperty(option.strip()));
             run(home, arguments);
         } catch (IOException | URISyntaxException | ReflectiveOperationException e) {
             System.err.println("carousel: the distribution cannot be run: " + e.getMessage());

@@ -60,13 +60,13 @@ final class ToolRunner {
         return "tool_directory=" + quoted(directory.toString());
     }
 
-    /** Builds the call. SCOPE makes a node of an earlier release also prefer carousel:config to scr:config. */
+    /** Builds the call, with each argument quoted. */
     static String command(String tool, List<String> arguments) {
         StringJoiner words = new StringJoiner(" ");
         for (String argument : arguments) {
             words.add(quoted(argument));
         }
-        return "SCOPE='carousel:*'; " + tool + " " + words;
+        return tool + " " + words;
     }
 
     private static String quoted(String argument) {

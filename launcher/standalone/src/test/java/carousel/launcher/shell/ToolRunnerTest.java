@@ -20,14 +20,14 @@ class ToolRunnerTest {
     @Test
     void quotesArgumentsWithAnyCharacters() {
         assertEquals(
-                "tool_directory='/a b'; SCOPE='carousel:*'; cmapctl '-s' 'abc.s' 'str' 'it'\\''s $x \"q\" \\'",
+                "tool_directory='/a b'; cmapctl '-s' 'abc.s' 'str' 'it'\\''s $x \"q\" \\'",
                 ToolRunner.line("cmapctl", List.of("-s", "abc.s", "str", "it's $x \"q\" \\"), Path.of("/a b"), null));
     }
 
     @Test
     void forwardsStandardInput() {
         assertEquals(
-                "tool_directory='/'; tool_input='68690a'; SCOPE='carousel:*'; cmapctl '-s' 'abc.b' 'bin' '-'",
+                "tool_directory='/'; tool_input='68690a'; cmapctl '-s' 'abc.b' 'bin' '-'",
                 ToolRunner.line(
                         "cmapctl",
                         List.of("-s", "abc.b", "bin", "-"),

@@ -1,6 +1,6 @@
 package carousel.embedded.internal.members;
 
-import carousel.blocks.internal.replication.log.Lineage;
+import carousel.blocks.internal.raft.log.ClusterId;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
@@ -17,11 +17,11 @@ import java.util.Set;
  *
  * @param id the sender's node id
  * @param name the sender's first address
- * @param listOrigin the origin of the lineage that has decided the list, or 0 if that is unknown. A node without state
- *     passes on the lists of others
- * @param voters the voters of that lineage, as far as the sender knows them
+ * @param listOrigin the origin of the cluster id that has decided the list, or 0 if that is unknown. A node without
+ *     state passes on the lists of others
+ * @param voters the voters of that cluster id, as far as the sender knows them
  * @param configured the first addresses of the members in the sender's builder
- * @param lineage the lineage of the sender's own state
+ * @param clusterId the cluster id of the sender's own state
  * @param domain the DNS domain to which the sender's names are relative, or empty; see {@link Discovery#domain}
  */
 @SuppressWarnings("EnumOrdinal") // The order of the flags is part of the wire format.
@@ -32,7 +32,7 @@ record Announcement(
         long listOrigin,
         List<Integer> voters,
         List<String> configured,
-        Lineage lineage,
+        ClusterId clusterId,
         Set<Flag> flags,
         String domain) {
     /** The constants are bits on the wire, so add new ones at the end. */
@@ -100,8 +100,8 @@ record Announcement(
         for (String member : configured) {
             out.writeUTF(member);
         }
-        out.writeLong(lineage.origin());
-        out.writeLong(lineage.generation());
+        out.writeLong(clusterId.origin());
+        out.writeLong(clusterId.generation());
         out.writeInt(flags.stream().mapToInt(flag -> 1 << flag.ordinal()).sum());
         out.writeUTF(domain);
         return bytes.toByteArray();
@@ -128,10 +128,10 @@ record Announcement(
         for (int count = in.readUnsignedShort(); count > 0; count--) {
             configured.add(in.readUTF());
         }
-        Lineage lineage = new Lineage(in.readLong(), in.readLong());
+        ClusterId clusterId = new ClusterId(in.readLong(), in.readLong());
         int bits = in.readInt();
         Set<Flag> flags = EnumSet.allOf(Flag.class);
         flags.removeIf(flag -> (bits & 1 << flag.ordinal()) == 0);
-        return new Announcement(id, name, list, listOrigin, voters, configured, lineage, flags, in.readUTF());
+        return new Announcement(id, name, list, listOrigin, voters, configured, clusterId, flags, in.readUTF());
     }
 }

@@ -1,9 +1,9 @@
 package carousel.embedded.internal.members;
 
+import carousel.blocks.internal.raft.log.ClusterId;
 import carousel.blocks.internal.replication.NodeAddresses;
 import carousel.blocks.internal.replication.ReplicaStatus.State;
 import carousel.blocks.internal.replication.Restriction;
-import carousel.blocks.internal.replication.log.Lineage;
 import carousel.embedded.internal.members.Announcement.Contact;
 import carousel.embedded.internal.members.Announcement.Flag;
 import carousel.embedded.internal.members.NodeIds.Assignment;
@@ -22,11 +22,12 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides which member list a node uses, whom it calls, and whether it may found or serve a state. It does no I/O and
- * owns no thread, so a simulation can run it. Thread-safe.
+ * Decides which member list a node uses, whom it calls, and whether it may bootstrap or serve a state. It does no I/O
+ * and owns no thread, so a simulation can run it. Thread-safe.
  *
- * <p>A list belongs to the lineage that has decided it. A node with a state uses only the lists of that lineage. A node
- * without one has to trust a list to reach the others, but neither stores nor proposes it until its state confirms it.
+ * <p>A list belongs to the cluster id that has decided it. A node with a state uses only the lists of that cluster id.
+ * A node without one has to trust a list to reach the others, but neither stores nor proposes it until its state
+ * confirms it.
  */
 public final class ClusterView {
     /** How long an announcement counts. Nodes that need each other call several times within this period. */
@@ -50,7 +51,7 @@ public final class ClusterView {
      * @param present the nodes of the reachable members
      */
     record Local(
-            Lineage lineage,
+            ClusterId clusterId,
             State state,
             List<Integer> voters,
             boolean hasMajority,
@@ -67,7 +68,9 @@ public final class ClusterView {
     /** The latest contact with each node that is no stranger, by name. */
     private final Map<String, Heard> contacts = new TreeMap<>();
 
-    /** Members from lists of an unknown lineage. They get links, so that this node can reach its group and ask Raft. */
+    /**
+     * Members from lists of an unknown cluster id. They get links, so that this node can reach its group and ask Raft.
+     */
     private final Map<Integer, List<String>> hints = new TreeMap<>();
 
     private final boolean hasStoredList;
@@ -80,9 +83,13 @@ public final class ClusterView {
     private boolean isDismissed;
     private boolean isLeaving;
 
-    /** @param lineage that of the data directory, to which the stored list belongs */
+    /** @param clusterId that of the data directory, to which the stored list belongs */
     ClusterView(
-            Settings settings, Assignment own, Optional<MemberList> stored, Lineage lineage, LongSupplier clockMillis) {
+            Settings settings,
+            Assignment own,
+            Optional<MemberList> stored,
+            ClusterId clusterId,
+            LongSupplier clockMillis) {
         this.settings = settings;
         this.own = own;
         this.clockMillis = clockMillis;
@@ -91,8 +98,8 @@ public final class ClusterView {
                 discovery == null ? null : new PodScaling(discovery, own.self().name());
         hasStoredList = stored.isPresent();
         list = stored.orElse(own.members());
-        listOrigin = lineage.origin();
-        local = new Local(lineage, State.JOINING, List.of(), false, NodeAddresses.NONE, List.of());
+        listOrigin = clusterId.origin();
+        local = new Local(clusterId, State.JOINING, List.of(), false, NodeAddresses.NONE, List.of());
     }
 
     /** Replaces the preliminary node ids. */
@@ -125,11 +132,11 @@ public final class ClusterView {
 
     /** Returns the list if it belongs to this node's state, and may therefore be stored. */
     synchronized Optional<MemberList> confirmedList() {
-        return hasState() && listOrigin == local.lineage().origin() ? Optional.of(list) : Optional.empty();
+        return hasState() && listOrigin == local.clusterId().origin() ? Optional.of(list) : Optional.empty();
     }
 
     private boolean hasState() {
-        return !local.lineage().isNone();
+        return !local.clusterId().isNone();
     }
 
     private boolean isAvailable() {
@@ -158,7 +165,7 @@ public final class ClusterView {
                 listOrigin,
                 voters,
                 own.members().names(),
-                local.lineage(),
+                local.clusterId(),
                 flags,
                 settings.domain());
     }
@@ -169,7 +176,7 @@ public final class ClusterView {
         names.addAll(own.members().names());
         names.add(own.self().name());
         return isInAnotherDomain(theirs)
-                || theirs.lineage().isUnrelatedTo(local.lineage())
+                || theirs.clusterId().isUnrelatedTo(local.clusterId())
                 || (Announcement.countCommon(names, theirs.list().names()) == 0
                         && Announcement.countCommon(names, theirs.configured()) == 0);
     }
@@ -213,7 +220,7 @@ public final class ClusterView {
     }
 
     private void learnWithState(Announcement theirs) {
-        long origin = local.lineage().origin();
+        long origin = local.clusterId().origin();
         if (theirs.listOrigin() == 0) {
             takeHints(theirs.list());
         } else if (theirs.listOrigin() == origin
@@ -227,7 +234,7 @@ public final class ClusterView {
     private void learnWithoutState(Contact contact) {
         Announcement theirs = contact.theirs();
         long origin = theirs.listOrigin();
-        // Versions mean nothing across lineages. The state that serves has the list that leads to it.
+        // Versions mean nothing across cluster ids. The state that serves has the list that leads to it.
         boolean isAuthority = origin != 0 && contact.isMutual() && theirs.has(Flag.SERVING);
         boolean isComparable = origin == listOrigin || origin == 0 || listOrigin == 0;
         if ((isAuthority && origin != listOrigin)
@@ -260,7 +267,7 @@ public final class ClusterView {
         if (!hasState()) {
             return;
         }
-        long origin = status.lineage().origin();
+        long origin = status.clusterId().origin();
         NodeAddresses committed = status.committed();
         // A member that catches up replays earlier lists, which may lack its own node or the leader's.
         if (status.state() != State.JOINING && committed.version() > 0) {
@@ -272,8 +279,8 @@ public final class ClusterView {
             }
         }
         if (isAvailable() && listOrigin != origin) {
-            // A list outlives its state if the new state was founded with it. Release 0.3.0 has no lists in Raft.
-            boolean isKept = listOrigin == 0 || List.copyOf(listedFounders()).equals(status.voters());
+            // A list outlives its state if the new state was bootstrapped with it.
+            boolean isKept = listOrigin == 0 || List.copyOf(listedVoters()).equals(status.voters());
             adopt(isKept ? list : own.members(), origin);
         }
         if (listOrigin == origin && status.state() != State.JOINING) {
@@ -290,9 +297,9 @@ public final class ClusterView {
 
     /**
      * Returns the voters with which this node may create a new state (Z-9). After a change at run time, the builder's
-     * voters may be gone. All members of the list are then founders, except pods that are known to have no vote.
+     * voters may be gone. All members of the list are then initial voters, except pods that are known to have no vote.
      */
-    synchronized SortedSet<Integer> founders() {
+    synchronized SortedSet<Integer> initialVoters() {
         // A doubtful list may yet turn out to be this cluster's, when the DNS caches have expired.
         if (!hasState()
                 && recent().stream()
@@ -303,16 +310,16 @@ public final class ClusterView {
         if (!list.isChanged()) {
             return settings.voters().orElseGet(list::ids);
         }
-        // A pod without a vote is not waited for, so its state must stop a founding before it is in the ring.
+        // A pod without a vote is not waited for, so its state must stop a bootstrap before it is in the ring.
         boolean hasPodState = scaling != null
                 && !hasState()
                 && recent().stream()
                         .map(Contact::theirs)
-                        .anyMatch(theirs -> !theirs.lineage().isNone() && list.idOf(theirs.name()) != 0);
-        return list.contains(own.self()) && !hasPodState ? listedFounders() : Collections.emptySortedSet();
+                        .anyMatch(theirs -> !theirs.clusterId().isNone() && list.idOf(theirs.name()) != 0);
+        return list.contains(own.self()) && !hasPodState ? listedVoters() : Collections.emptySortedSet();
     }
 
-    private SortedSet<Integer> listedFounders() {
+    private SortedSet<Integer> listedVoters() {
         return scaling != null && !voters.isEmpty() && list.ids().containsAll(voters)
                 ? new TreeSet<>(voters)
                 : list.ids();
@@ -330,7 +337,7 @@ public final class ClusterView {
             }
             return Optional.empty();
         }
-        // Raft lacks a list that release 0.3.0 has agreed on, and one that was lost together with the state.
+        // Raft lacks a stored list that it has never logged, or that was lost together with the state.
         if (list.version() > local.committed().version()) {
             return Optional.of(list);
         }
@@ -395,7 +402,7 @@ public final class ClusterView {
         return hosts;
     }
 
-    /** Returns the absent members that could found a state. A further pod cannot, and it calls by itself. */
+    /** Returns the absent members that could bootstrap a state. A further pod cannot, and it calls by itself. */
     synchronized Set<String> missing(Collection<Integer> present) {
         Set<String> hosts = new TreeSet<>();
         list.members().stream()

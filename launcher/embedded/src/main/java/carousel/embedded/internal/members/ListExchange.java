@@ -3,7 +3,7 @@ package carousel.embedded.internal.members;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import carousel.api.internal.LoopbackAddresses;
-import carousel.api.os.JvmResolver;
+import carousel.api.internal.os.JvmResolver;
 import carousel.api.process.ThreadPools;
 import carousel.embedded.internal.LibraryLog;
 import carousel.embedded.internal.members.Announcement.Contact;

@@ -119,7 +119,7 @@ final class MemberConflicts {
     }
 
     /** Explains what a cluster needs to begin with an empty state after its members have changed. */
-    static String foundersAfterChange(MemberList list) {
+    static String initialVotersAfterChange(MemberList list) {
         return "If no node has the state any more, a new one needs all of the members " + list.ids()
                 + " as voters, because they were changed at run time. If some are gone or are Corosync daemons, stop all"
                 + " nodes, empty their data directories, and start them with builders that have the current members and"

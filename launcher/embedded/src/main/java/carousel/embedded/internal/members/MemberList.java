@@ -21,8 +21,7 @@ import java.util.stream.Collectors;
  * One version of the list of a ring's nodes.
  *
  * @param cluster the cluster name
- * @param version 0 for the list that was given to the builder. Each change takes the next even number, because release
- *     0.3.0 treats an odd version as a change that it must still confirm
+ * @param version 0 for the list that was given to the builder. Each change takes the next even number
  * @param addresses each node's addresses in link order, by node id
  */
 public record MemberList(String cluster, long version, NavigableMap<Integer, List<String>> addresses) {
@@ -251,7 +250,7 @@ public record MemberList(String cluster, long version, NavigableMap<Integer, Lis
     }
 
     /**
-     * Returns whether a node with the other list should adopt this one. A recovery or release 0.3.0 can leave different lists
+     * Returns whether a node with the other list should adopt this one. A recovery can leave different lists
      * with one version; all nodes then choose the same of them. A builder's list never replaces another list.
      */
     boolean supersedes(MemberList other) {
@@ -259,7 +258,7 @@ public record MemberList(String cluster, long version, NavigableMap<Integer, Lis
                 || (version == other.version && version > 0 && text().compareTo(other.text()) > 0);
     }
 
-    /** Returns the list in the format of the file and of {@link ListExchange}, which release 0.3.0 also reads. */
+    /** Returns the list in the format of the file and of {@link ListExchange}. */
     byte[] encode() {
         return text().getBytes(UTF_8);
     }

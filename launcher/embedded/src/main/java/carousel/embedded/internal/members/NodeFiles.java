@@ -2,8 +2,8 @@ package carousel.embedded.internal.members;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import carousel.blocks.internal.replication.log.Lineage;
-import carousel.blocks.internal.replication.raft.GroupReplica;
+import carousel.blocks.internal.raft.GroupReplica;
+import carousel.blocks.internal.raft.log.ClusterId;
 import carousel.common.file.AtomicFiles;
 import carousel.common.file.DescriptorShortageException;
 import carousel.embedded.internal.Deadline;
@@ -126,14 +126,14 @@ public final class NodeFiles {
         }
     }
 
-    /** Returns the lineage of the stored state. The replica reports a damaged directory when it opens it. */
-    Lineage lineage() {
+    /** Returns the cluster id of the stored state. The replica reports a damaged directory when it opens it. */
+    ClusterId clusterId() {
         try {
-            return GroupReplica.storedLineage(directory.resolve(COORDINATOR_DIRECTORY));
+            return GroupReplica.storedClusterId(directory.resolve(COORDINATOR_DIRECTORY));
         } catch (DescriptorShortageException e) {
             throw new IllegalStateException("Cannot read the data directory: " + e.getMessage() + ".", e);
         } catch (IOException e) {
-            return Lineage.NONE;
+            return ClusterId.NONE;
         }
     }
 

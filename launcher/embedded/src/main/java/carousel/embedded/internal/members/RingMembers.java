@@ -5,11 +5,11 @@ import carousel.api.node.Node;
 import carousel.api.process.ThreadPools;
 import carousel.api.totem.RingStatus;
 import carousel.blocks.internal.host.HostedCoordinator;
+import carousel.blocks.internal.raft.log.ClusterId;
 import carousel.blocks.internal.replication.NodeAddresses;
 import carousel.blocks.internal.replication.ReplicaStatus;
 import carousel.blocks.internal.replication.Restriction;
 import carousel.blocks.internal.replication.Voters;
-import carousel.blocks.internal.replication.log.Lineage;
 import carousel.common.log.Futures;
 import carousel.embedded.internal.Deadline;
 import carousel.embedded.internal.LibraryLog;
@@ -91,7 +91,7 @@ public final class RingMembers implements AutoCloseable {
     private volatile @Nullable MemberFollower follower;
 
     // What the replica has last been given. Guarded by this.
-    private @Nullable Voters givenFounders;
+    private @Nullable Voters givenVoters;
     private @Nullable Restriction givenRestriction;
 
     /** Reads the data directory. Blocks. */
@@ -113,7 +113,7 @@ public final class RingMembers implements AutoCloseable {
         Assignment own = ids.preliminary();
         String cluster = own.members().cluster();
         view = new ClusterView(
-                settings, own, files.load(cluster), files.lineage(), () -> System.nanoTime() / 1_000_000);
+                settings, own, files.load(cluster), files.clusterId(), () -> System.nanoTime() / 1_000_000);
         exchange = new ListExchange(cluster, listPort, frames, faults, this::announcement, this::learn);
     }
 
@@ -244,8 +244,8 @@ public final class RingMembers implements AutoCloseable {
     }
 
     /** Returns the voters with which this node may create a new state (Z-9). */
-    public SortedSet<Integer> founders() {
-        return wrongIds == null ? view.founders() : Collections.emptySortedSet();
+    public SortedSet<Integer> initialVoters() {
+        return wrongIds == null ? view.initialVoters() : Collections.emptySortedSet();
     }
 
     public Restriction restriction() {
@@ -263,11 +263,11 @@ public final class RingMembers implements AutoCloseable {
     private void updateView() {
         MemberFollower current = follower;
         synchronized (view) {
-            Lineage lineage = current == null ? null : current.replica().lineage();
-            if (current != null && lineage != null) {
+            ClusterId clusterId = current == null ? null : current.replica().clusterId();
+            if (current != null && clusterId != null) {
                 ReplicaStatus status = current.replica().status();
                 view.update(new ClusterView.Local(
-                        lineage,
+                        clusterId,
                         status.state(),
                         status.voters(),
                         2 * status.presentVoters().size() > status.voters().size(),
@@ -286,11 +286,11 @@ public final class RingMembers implements AutoCloseable {
         MemberFollower current = follower;
         if (current != null) {
             updateView();
-            Voters founders = Voters.of(founders());
+            Voters initialVoters = Voters.of(initialVoters());
             Restriction restriction = restriction();
-            if (!founders.equals(givenFounders)) {
-                givenFounders = founders;
-                current.replica().setFounders(founders);
+            if (!initialVoters.equals(givenVoters)) {
+                givenVoters = initialVoters;
+                current.replica().setInitialVoters(initialVoters);
             }
             if (!restriction.equals(givenRestriction)) {
                 givenRestriction = restriction;
@@ -401,8 +401,8 @@ public final class RingMembers implements AutoCloseable {
                 reasons.add(MemberConflicts.otherBuilder(host, theirs, known).orElse(null)));
         reasons.add(contradiction(status));
         reasons.add(ignoredBuilder);
-        if (known.isChanged() && founders().equals(known.ids()) && status.commitIndex() == 0) {
-            reasons.add(MemberConflicts.foundersAfterChange(known));
+        if (known.isChanged() && initialVoters().equals(known.ids()) && status.commitIndex() == 0) {
+            reasons.add(MemberConflicts.initialVotersAfterChange(known));
         }
         return reasons.stream().filter(Objects::nonNull).toList();
     }

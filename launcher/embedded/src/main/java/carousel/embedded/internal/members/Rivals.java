@@ -1,7 +1,7 @@
 package carousel.embedded.internal.members;
 
+import carousel.blocks.internal.raft.log.ClusterId;
 import carousel.blocks.internal.replication.Restriction;
-import carousel.blocks.internal.replication.log.Lineage;
 import carousel.embedded.internal.members.Announcement.Contact;
 import carousel.embedded.internal.members.Announcement.Flag;
 import java.util.HashSet;
@@ -22,17 +22,17 @@ final class Rivals {
     private final Map<String, Heard> nodes = new TreeMap<>();
 
     /**
-     * The older lineages that have had a majority. Their silence proves nothing, and this state must not serve in the
-     * gaps of their restarts. They count until each of their nodes has announced something else.
+     * The older cluster ids that have had a majority. Their silence proves nothing, and this state must not serve in
+     * the gaps of their restarts. They count until each of their nodes has announced something else.
      */
-    private final Set<Lineage> winners = new HashSet<>();
+    private final Set<ClusterId> winners = new HashSet<>();
 
     void heard(Contact contact, Announcement own, long nowMillis) {
         Announcement theirs = contact.theirs();
         if (!contact.isMutual()) {
             return;
         }
-        if (theirs.lineage().isNone() || !theirs.isSameClusterAs(own)) {
+        if (theirs.clusterId().isNone() || !theirs.isSameClusterAs(own)) {
             nodes.remove(theirs.name());
         } else {
             nodes.put(theirs.name(), new Heard(theirs, nowMillis));
@@ -41,19 +41,19 @@ final class Rivals {
 
     private List<Announcement> current(Announcement own, long nowMillis) {
         for (Heard heard : nodes.values()) {
-            Lineage lineage = heard.theirs().lineage();
-            if (lineage.isUnrelatedTo(own.lineage())
-                    && lineage.isOlderThan(own.lineage())
+            ClusterId clusterId = heard.theirs().clusterId();
+            if (clusterId.isUnrelatedTo(own.clusterId())
+                    && clusterId.isOlderThan(own.clusterId())
                     && heard.theirs().has(Flag.MAJORITY)) {
-                winners.add(lineage);
+                winners.add(clusterId);
             }
         }
         nodes.values()
                 .removeIf(heard -> nowMillis - heard.atMillis() > ClusterView.CONTACT_MILLIS
-                        && !winners.contains(heard.theirs().lineage()));
+                        && !winners.contains(heard.theirs().clusterId()));
         return nodes.values().stream()
                 .map(Heard::theirs)
-                .filter(theirs -> theirs.lineage().isUnrelatedTo(own.lineage()))
+                .filter(theirs -> theirs.clusterId().isUnrelatedTo(own.clusterId()))
                 .toList();
     }
 
@@ -78,8 +78,8 @@ final class Rivals {
                 + " which one to keep, and restart the nodes of the other one without their data. If those nodes are gone"
                 + " permanently, restart this one.";
         if (rivals.stream()
-                .anyMatch(theirs ->
-                        winners.contains(theirs.lineage()) || (theirs.has(Flag.MAJORITY) && !own.has(Flag.MAJORITY)))) {
+                .anyMatch(theirs -> winners.contains(theirs.clusterId())
+                        || (theirs.has(Flag.MAJORITY) && !own.has(Flag.MAJORITY)))) {
             return Restriction.yielding(conflict);
         }
         boolean isOtherServing = rivals.stream().anyMatch(theirs -> theirs.has(Flag.SERVING));

@@ -1,4 +1,4 @@
-/** The member list of embedded nodes, as docs/protocol/embedded-member-list.md specifies it. Not API. */
+/** The member list of embedded nodes, as launcher/embedded/spec/embedded-member-list.md specifies it. Not API. */
 @NullMarked
 package carousel.embedded.internal.members;
 

@@ -5,9 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import carousel.blocks.internal.raft.log.ClusterId;
 import carousel.blocks.internal.replication.ReplicaStatus.State;
 import carousel.blocks.internal.replication.Restriction;
-import carousel.blocks.internal.replication.log.Lineage;
 import carousel.embedded.internal.members.Announcement.Contact;
 import carousel.embedded.internal.members.Announcement.Flag;
 import carousel.embedded.internal.members.NodeIds.Assignment;
@@ -19,8 +19,8 @@ import org.junit.jupiter.api.Test;
 
 /** Covers what {@link MemberSimulationTest} lacks: older releases, and members with fixed addresses. */
 class ClusterViewTest {
-    private static final Lineage OWN = new Lineage(1, 200);
-    private static final Lineage OLDER = new Lineage(2, 100);
+    private static final ClusterId OWN = new ClusterId(1, 200);
+    private static final ClusterId OLDER = new ClusterId(2, 100);
     private static final MemberList STORED = list("a", "b", "c");
 
     private final AtomicLong clockMillis = new AtomicLong();
@@ -33,12 +33,12 @@ class ClusterViewTest {
         return list;
     }
 
-    private ClusterView view(Lineage lineage) {
+    private ClusterView view(ClusterId clusterId) {
         return new ClusterView(
                 new ClusterView.Settings(false, null, "", Optional.empty()),
                 new Assignment(STORED, STORED.members().get(0)),
                 Optional.of(STORED),
-                lineage,
+                clusterId,
                 clockMillis::get);
     }
 
@@ -56,10 +56,10 @@ class ClusterViewTest {
 
     @Test
     void listOfUnknownOriginOnlyAddsLinksUntilRaftHasAnswered() {
-        for (Lineage lineage : List.of(OWN, Lineage.NONE)) {
-            ClusterView view = view(lineage);
+        for (ClusterId clusterId : List.of(OWN, ClusterId.NONE)) {
+            ClusterView view = view(clusterId);
             MemberList list = list("a", "x", "c", "d");
-            Announcement theirs = new Announcement(3, "c", list, 0, List.of(), List.of(), Lineage.NONE, Set.of(), "");
+            Announcement theirs = new Announcement(3, "c", list, 0, List.of(), List.of(), ClusterId.NONE, Set.of(), "");
             view.learn(new Contact(theirs, false, false));
             assertEquals(STORED, view.list());
             assertEquals(List.of("a", "b", "c", "d"), view.nodelist().names());
@@ -101,13 +101,13 @@ class ClusterViewTest {
                 new ClusterView.Settings(false, new Discovery("orders", 1), "", Optional.empty()),
                 new Assignment(initial, initial.members().get(0)),
                 Optional.empty(),
-                Lineage.NONE,
+                ClusterId.NONE,
                 clockMillis::get);
         Contact verified = fromOlderState(STORED, Flag.MAJORITY, Flag.SERVING);
 
         view.learn(new Contact(verified.theirs(), true, false));
         assertEquals(initial, view.list());
-        assertEquals(Set.of(), view.founders());
+        assertEquals(Set.of(), view.initialVoters());
 
         view.learn(verified);
         assertEquals(STORED, view.list());

@@ -2,7 +2,7 @@ package carousel.embedded.internal.members;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import carousel.blocks.internal.replication.log.Lineage;
+import carousel.blocks.internal.raft.log.ClusterId;
 import carousel.embedded.internal.members.Announcement.Contact;
 import carousel.embedded.internal.members.Announcement.Flag;
 import java.io.IOException;
@@ -28,7 +28,7 @@ class ListExchangeTest {
             7,
             List.of(1),
             List.of("a"),
-            new Lineage(7, 8),
+            new ClusterId(7, 8),
             Set.of(Flag.MAJORITY, Flag.LEAVING),
             "shop.svc");
 
@@ -62,7 +62,7 @@ class ListExchangeTest {
     @Test
     void bothSidesLearnWhetherTheNamesMatchTheAddresses() throws IOException {
         Announcement moved =
-                new Announcement(2, "127.0.0.9", LIST, 0, List.of(), List.of(), Lineage.NONE, Set.of(), "");
+                new Announcement(2, "127.0.0.9", LIST, 0, List.of(), List.of(), ClusterId.NONE, Set.of(), "");
         try (ServerSocket server = new ServerSocket(0, 0, InetAddress.getLoopbackAddress());
                 ListExchange exchange = server(null)) {
             exchange.serve(server);

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Runs one application in two namespaces that share their addresses, with scaling, crashes, lost volumes and outdated DNS
- * records. docs/protocol/embedded-member-list.md lists the invariants.
+ * records. launcher/embedded/spec/embedded-member-list.md lists the invariants.
  */
 @Tag("long")
 class MemberSimulationTest {

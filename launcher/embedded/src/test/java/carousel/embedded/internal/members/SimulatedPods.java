@@ -1,9 +1,9 @@
 package carousel.embedded.internal.members;
 
+import carousel.blocks.internal.raft.log.ClusterId;
 import carousel.blocks.internal.replication.NodeAddresses;
 import carousel.blocks.internal.replication.ReplicaStatus.State;
 import carousel.blocks.internal.replication.Restriction;
-import carousel.blocks.internal.replication.log.Lineage;
 import carousel.embedded.internal.members.NodeIds.Assignment;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -27,14 +27,14 @@ import org.jspecify.annotations.Nullable;
 final class SimulatedPods {
     static final int MAX_PODS = 6;
 
-    /** The voters and addresses that Raft has committed in one lineage. */
+    /** The voters and addresses that Raft has committed in one cluster id. */
     static final class History {
-        final Lineage lineage;
+        final ClusterId clusterId;
         final SortedSet<Integer> voters;
         NodeAddresses addresses = NodeAddresses.NONE;
 
-        History(Lineage lineage, Collection<Integer> voters) {
-            this.lineage = lineage;
+        History(ClusterId clusterId, Collection<Integer> voters) {
+            this.clusterId = clusterId;
             this.voters = new TreeSet<>(voters);
         }
     }
@@ -49,8 +49,8 @@ final class SimulatedPods {
         List<Integer> voters = List.of();
         NodeAddresses addresses = NodeAddresses.NONE;
 
-        Lineage lineage() {
-            return history == null ? Lineage.NONE : history.lineage;
+        ClusterId clusterId() {
+            return history == null ? ClusterId.NONE : history.clusterId;
         }
     }
 
@@ -74,7 +74,7 @@ final class SimulatedPods {
                     new ClusterView.Settings(hasKey, discovery, domain, Optional.empty()),
                     new Assignment(discovery.initialMembers("orders", name(id)), discovery.self(name(id))),
                     Optional.ofNullable(volume.members),
-                    volume.lineage(),
+                    volume.clusterId(),
                     clockMillis);
         }
 
@@ -129,7 +129,7 @@ final class SimulatedPods {
         records.remove(name(id));
     }
 
-    /** Forms the rings, and lets each found a state or commit what it can. */
+    /** Forms the rings, and lets each bootstrap a state or commit what it can. */
     void step() {
         List<Pod> rest = new ArrayList<>(pods.values());
         while (!rest.isEmpty()) {
@@ -143,7 +143,7 @@ final class SimulatedPods {
                 ring.addAll(linked);
             }
             ring.forEach(pod -> pod.ring = ids(ring));
-            found(ring);
+            bootstrap(ring);
             replicate(ring);
         }
     }
@@ -152,19 +152,20 @@ final class SimulatedPods {
         return ring.stream().map(pod -> pod.id).sorted().toList();
     }
 
-    /** Z-9: no member has a state, all founders are present, and they agree. */
-    private void found(List<Pod> ring) {
+    /** Z-9: no member has a state, all initial voters are present, and they agree. */
+    private void bootstrap(List<Pod> ring) {
         for (Pod candidate : ring) {
-            SortedSet<Integer> founders = candidate.view.founders();
+            SortedSet<Integer> initialVoters = candidate.view.initialVoters();
             List<Pod> agreeing = ring.stream()
-                    .filter(pod ->
-                            founders.contains(pod.id) && pod.view.founders().equals(founders))
+                    .filter(pod -> initialVoters.contains(pod.id)
+                            && pod.view.initialVoters().equals(initialVoters))
                     .toList();
             if (ring.stream().allMatch(pod -> pod.volume.history == null)
-                    && founders.contains(candidate.id)
-                    && ids(ring).containsAll(founders)
-                    && 2 * agreeing.size() > founders.size()) {
-                History history = new History(new Lineage(origins.getAsLong(), clockMillis.getAsLong()), founders);
+                    && initialVoters.contains(candidate.id)
+                    && ids(ring).containsAll(initialVoters)
+                    && 2 * agreeing.size() > initialVoters.size()) {
+                History history =
+                        new History(new ClusterId(origins.getAsLong(), clockMillis.getAsLong()), initialVoters);
                 histories.add(history);
                 agreeing.forEach(pod -> pod.volume.history = history);
             }
@@ -183,7 +184,7 @@ final class SimulatedPods {
                 .removeIf(vote -> 2 * vote.getValue() <= vote.getKey().voters.size());
         // Z-12: of two states in one ring, the older one serves.
         History leading = votes.keySet().stream()
-                .min(Comparator.comparingLong(history -> history.lineage.generation()))
+                .min(Comparator.comparingLong(history -> history.clusterId.generation()))
                 .orElse(null);
         for (Pod pod : ring) {
             Volume volume = pod.volume;
@@ -208,7 +209,7 @@ final class SimulatedPods {
 
     private static ClusterView.Local local(Pod pod, State state, boolean hasMajority) {
         Volume volume = pod.volume;
-        return new ClusterView.Local(volume.lineage(), state, volume.voters, hasMajority, volume.addresses, pod.ring);
+        return new ClusterView.Local(volume.clusterId(), state, volume.voters, hasMajority, volume.addresses, pod.ring);
     }
 
     /** Z-17. */
