@@ -59,12 +59,10 @@
           <id>class-path</id><phase>package</phase><goals><goal>copy-dependencies</goal></goals>
           <configuration><includeScope>runtime</includeScope><outputDirectory>${project.build.directory}/lib</outputDirectory></configuration>
         </execution><execution>
-          <!-- jgroups-raft runs on the release of JGroups that it was built for. -->
           <id>jgroups-raft</id><phase>package</phase><goals><goal>copy</goal></goals>
           <configuration>
             <artifactItems>
               <artifactItem><groupId>org.jgroups</groupId><artifactId>jgroups-raft</artifactId></artifactItem>
-              <artifactItem><groupId>org.jgroups</groupId><artifactId>jgroups</artifactId><version>5.4.11.Final</version></artifactItem>
             </artifactItems>
             <outputDirectory>${project.build.directory}/raft</outputDirectory>
           </configuration>

@@ -1,10 +1,13 @@
-"""Network namespaces: those of a cluster, which itests/native/corosync-cluster creates, and one for this process."""
+"""Network namespaces: those of a cluster, which itests/native/corosync-cluster creates, and those of this process."""
 
+import contextlib
 import ctypes
 import itertools
 import os
 import subprocess
+from collections.abc import Iterator
 from pathlib import Path
+from typing import BinaryIO
 
 from harness import processes
 from harness.failure import Failure
@@ -14,18 +17,42 @@ STATE_DIRECTORY = Path("/run/corosync-cluster")
 # Long enough to wait for a ring of 64 daemons.
 SCRIPT_TIMEOUT_SECONDS = 600
 CLONE_NEWNET = 0x40000000
+OWN_NETWORK = Path("/proc/thread-self/ns/net")
 
 _numbers = itertools.count()
 
 
-def enter_own_network(mtu: int) -> None:
-    """Moves this process to a new network namespace, with multicast and 127.0.0.1 to 127.0.0.3 on its loopback."""
+def enter_own_network(mtu: int, hosts: int = 3) -> None:
+    """Moves this process to a new network namespace, with multicast and 127.0.0.1 to 127.0.0.HOSTS on its loopback."""
     if ctypes.CDLL(None, use_errno=True).unshare(CLONE_NEWNET) != 0:
         raise Failure(f"cannot create a network namespace: {os.strerror(ctypes.get_errno())}")
     processes.run(["ip", "link", "set", "lo", "up", "mtu", mtu, "multicast", "on"])
     processes.run(["ip", "route", "add", "224.0.0.0/4", "dev", "lo"])
-    for host in (2, 3):
+    for host in range(2, hosts + 1):
         processes.run(["ip", "address", "add", f"127.0.0.{host}/8", "dev", "lo"])
+
+
+def create_network(mtu: int, hosts: int) -> BinaryIO:
+    """Creates a namespace as enter_own_network does, but does not stay in it. The returned file keeps it alive."""
+    with OWN_NETWORK.open("rb") as current, visiting(current):
+        enter_own_network(mtu, hosts)
+        return OWN_NETWORK.open("rb")
+
+
+@contextlib.contextmanager
+def visiting(network: BinaryIO) -> Iterator[None]:
+    """Moves this thread to a network namespace until the end of the block."""
+
+    def enter(namespace: BinaryIO) -> None:
+        if ctypes.CDLL(None, use_errno=True).setns(namespace.fileno(), CLONE_NEWNET) != 0:
+            raise Failure(f"cannot enter a network namespace: {os.strerror(ctypes.get_errno())}")
+
+    with OWN_NETWORK.open("rb") as previous:
+        try:
+            enter(network)
+            yield
+        finally:
+            enter(previous)
 
 
 class Namespaces:

@@ -75,11 +75,11 @@ class Session:
         self._distribution, self._has_load_bundle = distribution, with_load_bundle
         self.build(builds.distribution_module(distribution), *[builds.LOAD_MODULE] * with_load_bundle)
 
-    def client(self, name: str) -> Path:
-        """Returns a compiled libcpg client."""
+    def client(self, name: str, library: str = "cpg") -> Path:
+        """Returns a compiled client of a C library."""
         require("cc")
         program = self.directory / name
-        return program if program.exists() else builds.compile_client(name, self.directory)
+        return program if program.exists() else builds.compile_client(name, self.directory, library)
 
     def create_cluster(self, system: System, size: int = 3, crypto: str = "none", model: str | None = None) -> Cluster:
         """Creates the namespaces of a cluster, but starts no node."""

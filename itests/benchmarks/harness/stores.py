@@ -1,4 +1,4 @@
-"""Three members of Carousel, jgroups-raft or etcd on the loopback interface, each with a data directory."""
+"""The members of Carousel, jgroups-raft or etcd, each with a data directory."""
 
 import argparse
 import contextlib
@@ -13,19 +13,17 @@ from pathlib import Path
 
 from harness import builds, options, processes
 from harness.failure import TIMEOUT_SECONDS, Failure, await_true
-from harness.namespaces import enter_own_network
+from harness.networks import Network
 from harness.session import Session, require
-from harness.systems import CAROUSEL
+from harness.systems import BASELINE, CAROUSEL
 
 JGROUPS_RAFT, ETCD = "jgroups-raft", "etcd"
-INDEXES = range(3)
 DEFAULT_MAX_STATE_BYTES = 64 << 20
 ETCD_CLIENT_PORT, ETCD_PEER_PORT = 2379, 2380
-MTU = 1500
 JAVA = Path(os.environ["JAVA_HOME"], "bin/java") if os.environ.get("JAVA_HOME") else Path("java")
 LIBRARIES = {
     CAROUSEL: ["samples/java/target/samples.jar"],
-    JGROUPS_RAFT: [f"itests/benchmarks/target/raft/{jar}.jar" for jar in ("jgroups-[0-9]*", "jgroups-raft-*")],
+    JGROUPS_RAFT: [f"itests/benchmarks/target/{jar}.jar" for jar in ("raft/jgroups-raft-*", "lib/jgroups-[0-9]*")],
     ETCD: [
         f"itests/benchmarks/target/lib/netty-{name}-[0-9]*.jar"
         for name in ("buffer", "codec-base", "codec-http", "codec-http2", "common", "handler", "resolver", "transport")
@@ -41,26 +39,21 @@ def add_arguments(parser: argparse.ArgumentParser) -> None:
 
 
 def prepare(session: Session) -> None:
-    """Builds the members, and moves this process to a network namespace of its own."""
     require("ip")
     session.build("itests/benchmarks", "samples/java")
-    enter_own_network(MTU)
 
 
-def address(index: int) -> str:
-    return f"127.0.0.{index + 1}"
+def data_directory(session: Session) -> Path:
+    """Creates a directory on the measured disk, which is removed when the session's current scope ends."""
+    directory = tempfile.TemporaryDirectory(prefix="carousel-bench-", dir=session.options.directory)
+    return Path(session.enter_context(directory))
 
 
-def sent_datagrams() -> int:
-    """Returns the number of UDP sends in this network namespace. A multicast or a UDP_SEGMENT batch counts once."""
-    lines = Path("/proc/thread-self/net/snmp").read_text().splitlines()
-    names, values = (line.split() for line in lines if line.startswith("Udp:"))
-    return int(values[names.index("OutDatagrams")])
-
-
-def accepts_connections(host: str, port: int) -> bool:
-    with socket.socket() as connection:
-        return connection.connect_ex((host, port)) == 0
+def release(system: str) -> str:
+    """Returns the versions of a peer."""
+    if system == ETCD:
+        return "etcd " + processes.run(["etcd", "--version"]).splitlines()[0].split()[-1]
+    return " with ".join(builds.built_file(builds.ROOT, pattern).stem for pattern in LIBRARIES[system])
 
 
 class Member:
@@ -100,34 +93,43 @@ class Store:
         self,
         session: Session,
         system: str,
+        network: Network,
         java_options: Sequence[str] = (),
         max_state_bytes: int = DEFAULT_MAX_STATE_BYTES,
+        baseline: Path | None = None,
     ) -> None:
+        """The baseline is a built source tree whose Carousel replaces that of this tree."""
         self.system = system
+        self.name = BASELINE if baseline else system
+        self.network = network
+        self.indexes = range(len(network.addresses))
         self.members: dict[int, Member] = {}
-        self.directory = Path(
-            session.enter_context(tempfile.TemporaryDirectory(prefix="carousel-bench-", dir=session.options.directory))
-        )
+        self.directory = data_directory(session)
         self._stack = session.enter_context(contextlib.ExitStack())
         self.uses_udp = system == JGROUPS_RAFT or (system == CAROUSEL and session.options.transport == "udp")
         transport = f"-Dbench.transport={session.options.transport.upper()}"
         self._java_options = [transport, *java_options, *session.options.java_options.split()]
         self._max_state_bytes = max_state_bytes
+        libraries = [builds.built_file(baseline or builds.ROOT, pattern) for pattern in LIBRARIES[system]]
+        self._class_path = [builds.built_file(builds.ROOT, "itests/benchmarks/target/classes"), *libraries]
 
     def launch(self, indexes: Sequence[int]) -> None:
         """Starts or restarts members. The first response of each is the time at which it had started."""
         servers = {index: self._spawn(index, self._etcd(index)) for index in indexes if self.system == ETCD}
-        await_true("etcd listens", lambda: all(accepts_connections(address(i), ETCD_CLIENT_PORT) for i in servers))
+        await_true("etcd listens", lambda: all(map(self._etcd_listens, servers)))
         for index in indexes:
             jvm = self._spawn(index, self._java(index))
-            name = f"member {index + 1} of {self.system}"
+            name = f"member {index + 1} of {self.name}"
             self.members[index] = Member(name, jvm, servers.get(index, jvm), self._log(index))
 
-    def start(self, indexes: Sequence[int] = INDEXES) -> None:
-        """Starts or restarts members, and waits until each of them has written an entry."""
-        self.launch(indexes)
-        for index in indexes:
-            self.members[index].response()
+    def start(self, indexes: Sequence[int] = ()) -> None:
+        """Starts or restarts members, by default all, and waits until each of them has written an entry."""
+        indexes = indexes or self.indexes
+        # Members of JGroups that start together can form separate views, which merge only after 10 s or more.
+        for batch in [[index] for index in indexes] if self.system == JGROUPS_RAFT else [list(indexes)]:
+            self.launch(batch)
+            for index in batch:
+                self.members[index].response()
         for index in indexes:
             self.members[index].call("await-write")
 
@@ -147,7 +149,7 @@ class Store:
             leaders[:] = [index for index, member in self.members.items() if member.call("is-leader")[0]]
             return len(leaders) == 1
 
-        await_true(f"{self.system} has one leader", has_one_leader)
+        await_true(f"{self.name} has one leader", has_one_leader)
         return leaders + sorted(set(self.members) - set(leaders))
 
     def cpu_nanos(self) -> int:
@@ -163,20 +165,27 @@ class Store:
         return self.directory / f"log{index}"
 
     def _spawn(self, index: int, command: Sequence[object]) -> subprocess.Popen[str]:
-        with self._log(index).open("a") as log:
-            process = processes.spawn(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=log)
-            return self._stack.enter_context(process)
+        # etcd would otherwise try to reach the other members through the user's HTTP proxy.
+        environment = {**os.environ, "NO_PROXY": "*"}
+        with self._log(index).open("a") as log, self.network.inside(index):
+            return self._stack.enter_context(
+                processes.spawn(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=log, env=environment)
+            )
 
     def _java(self, index: int) -> list[object]:
         data = self.directory / f"data{index}"
         data.mkdir(mode=0o700, exist_ok=True)
-        patterns = ["itests/benchmarks/target/classes", *LIBRARIES[self.system]]
-        class_path = os.pathsep.join(str(builds.built_file(builds.ROOT, pattern)) for pattern in patterns)
-        program = ["carousel.benchmarks.coordination.Member", self.system, index, data, self._max_state_bytes]
-        return [JAVA, *self._java_options, "-cp", class_path, *program]
+        class_path = os.pathsep.join(map(str, self._class_path))
+        arguments = [self.system, ",".join(self.network.addresses), index, data, self._max_state_bytes]
+        return [JAVA, *self._java_options, "-cp", class_path, "carousel.benchmarks.coordination.Member", *arguments]
+
+    def _etcd_listens(self, index: int) -> bool:
+        with self.network.inside(index), socket.socket() as connection:
+            return connection.connect_ex((self.network.addresses[index], ETCD_CLIENT_PORT)) == 0
 
     def _etcd(self, index: int) -> list[object]:
-        client, peer = (f"http://{address(index)}:{port}" for port in (ETCD_CLIENT_PORT, ETCD_PEER_PORT))
+        addresses = self.network.addresses
+        client, peer = (f"http://{addresses[index]}:{port}" for port in (ETCD_CLIENT_PORT, ETCD_PEER_PORT))
         return [
             "etcd",
             f"--name=m{index}",
@@ -185,5 +194,5 @@ class Store:
             f"--advertise-client-urls={client}",
             f"--listen-peer-urls={peer}",
             f"--initial-advertise-peer-urls={peer}",
-            "--initial-cluster=" + ",".join(f"m{i}=http://{address(i)}:{ETCD_PEER_PORT}" for i in INDEXES),
+            "--initial-cluster=" + ",".join(f"m{i}=http://{addresses[i]}:{ETCD_PEER_PORT}" for i in self.indexes),
         ]

@@ -45,8 +45,13 @@ class Table:
     """
 
     def __init__(
-        self, columns: Iterable[str], ratios: Iterable[tuple[str, str]], shows_value_ranges: bool = False
+        self,
+        columns: Iterable[str],
+        ratios: Iterable[tuple[str, str]],
+        shows_value_ranges: bool = False,
+        title: str = "Measurement",
     ) -> None:
+        self._title = title
         self._columns = list(columns)
         self._ratios = list(ratios)
         self._shows_value_ranges = shows_value_ranges
@@ -71,7 +76,7 @@ class Table:
         if self.rows:
             shown = {heading: cells for heading, cells in self.cells().items() if set(cells) - {MISSING}}
             rows = zip(self.rows, *shown.values(), strict=True)
-            print("", markdown(["Measurement", *shown], rows), sep="\n", flush=True)
+            print("", markdown([self._title, *shown], rows), sep="\n", flush=True)
 
     def _value_cell(self, values: list[float]) -> str:
         if not values:

@@ -45,7 +45,10 @@ QUERY_SECONDS = 0.1
 IDLE_SECONDS = 1
 IDLE_SAMPLES = 3
 CHECK_INTERVAL_SECONDS = 0.5
-BUNDLES = ("bundles/coordination/target/carousel.blocks-*[0-9].jar", "itests/growth/target/carousel.itest.growth-*[0-9].jar")
+BUNDLES = (
+    "bundles/coordination/target/carousel.blocks-*[0-9].jar",
+    "itests/growth/target/carousel.itest.growth-*[0-9].jar",
+)
 HEADINGS = (
     *("Feature", "Interface", "Job", "CPU, ms", "At 10 times, ms", "CPU growth"),
     *("Heap, MB", "Heap growth", "To Corosync", "Within bounds"),

@@ -32,7 +32,7 @@ from harness import builds, options, processes, service
 from harness.cluster import Cluster
 from harness.failure import Failure, await_true
 from harness.session import Session, require
-from harness.systems import CAROUSEL, System
+from harness.systems import BASELINE, CAROUSEL, System
 from harness.table import Table
 
 ROUNDS = 9
@@ -80,6 +80,7 @@ vrrp_instance service {{
 def add_arguments(parser: argparse.ArgumentParser) -> None:
     options.add_duration(parser, run_seconds=20, warm_up_seconds=120)
     parser.add_argument("--hosts", type=int, choices=(2, 3), help="measures only the clusters of this size")
+    parser.add_argument("--baseline", type=options.directory, metavar="TREE", help="also measures another built tree")
     parser.add_argument("--java", type=options.directory, metavar="HOME", help="the nodes' JDK (default: JAVA_HOME)")
     parser.add_argument("--sched-rr", choices=("yes", "no"), default="no", help="real-time scheduling (default: no)")
 
@@ -135,12 +136,16 @@ def spawn(session: Session, cluster: Cluster, node: int, *command: object) -> No
     session.enter_context(processes.spawn(cluster.command(node, *command), stdin=quiet, stdout=quiet, stderr=quiet))
 
 
-def start_carousel(session: Session, size: int) -> Cluster:
-    cluster = session.create_cluster(System(CAROUSEL, builds.ROOT, session.options.java), size, service.CRYPTO, "nss")
-    service.prepare(cluster, service.SINGLETON_WITH_ADDRESS if size == 3 else service.ADDRESS_ALONE)
-    cluster.start(cluster.nodes)
-    cluster.await_ring()
-    return cluster
+def start_carousels(session: Session, systems: list[System], size: int) -> list[Cluster]:
+    """Starts the clusters together, because a younger JVM uses more CPU time."""
+    clusters = [session.create_cluster(system, size, service.CRYPTO, "nss") for system in systems]
+    for cluster in clusters:
+        service.prepare(cluster, service.SINGLETON_WITH_ADDRESS if size == 3 else service.ADDRESS_ALONE)
+    for cluster in clusters:
+        cluster.start(cluster.nodes)
+    for cluster in clusters:
+        cluster.await_ring()
+    return clusters
 
 
 def start_pacemaker(session: Session) -> Cluster:
@@ -173,13 +178,17 @@ def start_keepalived(session: Session) -> Cluster:
 
 
 def run(session: Session, arguments: argparse.Namespace) -> None:
-    table = session.table(Table((PACEMAKER, KEEPALIVED, CAROUSEL), [(CAROUSEL, PACEMAKER), (CAROUSEL, KEEPALIVED)]))
+    others = (PACEMAKER, KEEPALIVED, BASELINE)
+    table = session.table(Table((*others, CAROUSEL), [(CAROUSEL, other) for other in others]))
+    carousels = [System(CAROUSEL, builds.ROOT, arguments.java)]
+    if arguments.baseline:
+        carousels.append(System(BASELINE, arguments.baseline, arguments.java))
     session.build_nodes(service.DISTRIBUTION)
     clusters = []
     if arguments.hosts != 2:
-        clusters += [start_pacemaker(session), start_carousel(session, 3)]
+        clusters += [start_pacemaker(session), *start_carousels(session, carousels, 3)]
     if arguments.hosts != 3:
-        clusters += [start_keepalived(session), start_carousel(session, 2)]
+        clusters += [start_keepalived(session), *start_carousels(session, carousels, 2)]
     owners = [service.await_owner(cluster) for cluster in clusters]
     time.sleep(arguments.warm_up)
     for _ in session.rounds():

@@ -15,6 +15,7 @@ from pathlib import Path
 
 from harness import options, stores
 from harness.failure import Failure
+from harness.networks import Loopback
 from harness.session import Session
 from harness.stores import Store
 from harness.systems import CAROUSEL
@@ -62,7 +63,7 @@ def join(store: Store) -> dict[str, float]:
     store.launch([JOINER])
     latencies = []
     while not store.members[JOINER].has_response(0.002):
-        latencies.append(writer.call("load", 1, 0)[-1])
+        latencies.append(writer.call("writes", 1, 0)[-1])
     [ready_nanos] = store.members[JOINER].response()
     return {
         "time, s": (ready_nanos - start_nanos) / 1e9,
@@ -72,9 +73,9 @@ def join(store: Store) -> dict[str, float]:
 
 
 def restart(store: Store) -> dict[str, float]:
-    store.kill(stores.INDEXES)
+    store.kill(store.indexes)
     start_nanos = time.monotonic_ns()
-    store.launch(stores.INDEXES)
+    store.launch(store.indexes)
     return {"time, s": (max(member.response()[0] for member in store.members.values()) - start_nanos) / 1e9}
 
 
@@ -89,7 +90,8 @@ def run(session: Session, arguments: argparse.Namespace) -> None:
             java_options = [f"-Xmx{int(BASE_HEAP_MEBIBYTES * scale)}m", "-XX:+ExitOnOutOfMemoryError"]
             entries = megabytes * 1_000_000 // (arguments.value_bytes + ENTRY_OVERHEAD_BYTES)
             with session.scope():
-                store = Store(session, CAROUSEL, java_options, int(stores.DEFAULT_MAX_STATE_BYTES * scale))
+                max_state_bytes = int(stores.DEFAULT_MAX_STATE_BYTES * scale)
+                store = Store(session, CAROUSEL, Loopback(session, 3), java_options, max_state_bytes)
                 store.start()  # The first start needs all voters.
                 store.kill([JOINER])
                 shutil.rmtree(store.directory / f"data{JOINER}")

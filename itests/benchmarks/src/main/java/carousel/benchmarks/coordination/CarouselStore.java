@@ -8,23 +8,25 @@ import carousel.embedded.ClusterNode;
 import carousel.embedded.Transport;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** An embedded node with a data directory and default settings. */
+/** An embedded node with a data directory and default settings. Like the peers, it does not encrypt. */
 final class CarouselStore implements Store {
     private final int nodeId;
     private final ClusterNode node;
     private final DistributedMap<byte[]> map;
     private volatile @Nullable LockHandle held;
 
-    CarouselStore(int index, Path directory, long maxStateBytes) {
+    CarouselStore(List<String> addresses, int index, Path directory, long maxStateBytes) {
         nodeId = index + 1;
         node = Carousel.cluster("bench")
-                .members(ADDRESSES.toArray(String[]::new))
-                .localAddress(ADDRESSES.get(index))
+                .members(addresses.toArray(String[]::new))
+                .localAddress(addresses.get(index))
                 .transport(Transport.valueOf(System.getProperty("bench.transport")))
+                .unencrypted()
                 .dataDirectory(directory)
                 .maxStateBytes(maxStateBytes)
                 .timeout(Duration.ofMinutes(5))
@@ -35,6 +37,11 @@ final class CarouselStore implements Store {
     @Override
     public CompletableFuture<?> put(String key, byte[] value) {
         return map.putAsync(key, value);
+    }
+
+    @Override
+    public CompletableFuture<byte[]> get(String key) {
+        return map.getAsync(key).thenApply(value -> value.orElseGet(() -> new byte[0]));
     }
 
     @Override

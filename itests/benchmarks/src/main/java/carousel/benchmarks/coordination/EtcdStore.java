@@ -14,8 +14,8 @@ final class EtcdStore implements Store {
     private long lease;
     private volatile byte[] heldKey = {};
 
-    EtcdStore(int index) throws InterruptedException {
-        connection = new GrpcConnection(ADDRESSES.get(index), PORT);
+    EtcdStore(String address) throws InterruptedException {
+        connection = new GrpcConnection(address, PORT);
     }
 
     @Override
@@ -23,6 +23,13 @@ final class EtcdStore implements Store {
         return call(
                 "/etcdserverpb.KV/Put",
                 new Protobuf().add(1, key.getBytes(StandardCharsets.UTF_8)).add(2, value));
+    }
+
+    /** A range request is linearizable unless it sets the field {@code serializable}. */
+    @Override
+    public CompletableFuture<byte[]> get(String key) {
+        return call("/etcdserverpb.KV/Range", new Protobuf().add(1, key.getBytes(StandardCharsets.UTF_8)))
+                .thenApply(response -> Protobuf.bytes(ByteBuffer.wrap(Protobuf.bytes(response, 2)), 5));
     }
 
     @Override

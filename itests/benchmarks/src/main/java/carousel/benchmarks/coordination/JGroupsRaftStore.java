@@ -8,9 +8,12 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.jgroups.JChannel;
 import org.jgroups.protocols.raft.FileBasedLog;
 import org.jgroups.protocols.raft.RAFT;
@@ -26,17 +29,22 @@ final class JGroupsRaftStore implements Store {
     private static final byte PUT = 0;
     private static final byte ACQUIRE = 1;
     private static final byte RELEASE = 2;
+    private static final byte GET = 3;
 
     private final byte self;
     private final RaftHandle handle;
     private volatile CompletableFuture<@Nullable Void> grant = new CompletableFuture<>();
 
-    JGroupsRaftStore(int index, Path directory) throws Exception {
+    JGroupsRaftStore(List<String> addresses, int index, Path directory) throws Exception {
         self = (byte) index;
         String name = "m" + index;
         System.setProperty("java.net.preferIPv4Stack", "true");
-        System.setProperty("jgroups.bind_addr", ADDRESSES.get(index));
-        System.setProperty("raft_members", "m0,m1,m2");
+        System.setProperty("jgroups.bind_addr", addresses.get(index));
+        System.setProperty(
+                "raft_members",
+                IntStream.range(0, addresses.size())
+                        .mapToObj(member -> "m" + member)
+                        .collect(Collectors.joining(",")));
         System.setProperty("raft_id", name);
         System.setProperty("log_dir", directory.toString());
         JChannel channel = new JChannel("raft.xml").name(name);
@@ -59,6 +67,17 @@ final class JGroupsRaftStore implements Store {
                 .put(name)
                 .put(value)
                 .array());
+    }
+
+    @Override
+    public CompletableFuture<byte[]> get(String key) {
+        byte[] name = key.getBytes(StandardCharsets.UTF_8);
+        byte[] query = ByteBuffer.allocate(1 + name.length).put(GET).put(name).array();
+        try {
+            return handle.getAsync(query, 0, query.length);
+        } catch (Exception e) {
+            return CompletableFuture.failedFuture(e);
+        }
     }
 
     @Override
@@ -106,6 +125,10 @@ final class JGroupsRaftStore implements Store {
                 command.get(value);
                 entries.put(new String(key, StandardCharsets.UTF_8), value);
                 return null;
+            }
+            if (type == GET) {
+                return entries.getOrDefault(
+                        new String(data, offset + 1, length - 1, StandardCharsets.UTF_8), new byte[0]);
             }
             Byte member = command.get();
             if (type == ACQUIRE) {

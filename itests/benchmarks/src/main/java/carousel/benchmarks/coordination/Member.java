@@ -8,6 +8,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -15,7 +16,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 
 /**
- * One of three members, or the client of one etcd server. It prints one line of numbers when it has started, and one for
+ * One member, or the client of one etcd server. It prints one line of numbers when it has started, and one for
  * each command on its input. Points in time are those of {@link System#nanoTime}, which all processes share on Linux.
  */
 public final class Member {
@@ -30,7 +31,10 @@ public final class Member {
         this.store = store;
     }
 
-    /** Arguments: the system, the member's index from 0, its data directory, and Carousel's limit of the state in bytes. */
+    /**
+     * Arguments: the system, the comma-separated addresses of all members, this member's index from 0, its data
+     * directory, and Carousel's limit of the state in bytes.
+     */
     public static void main(String[] arguments) {
         PrintStream responses = System.out;
         System.setOut(System.err); // JGroups prints its address.
@@ -51,35 +55,44 @@ public final class Member {
     }
 
     private static Store open(String[] arguments) throws Exception {
-        int index = Integer.parseInt(arguments[1]);
-        Path directory = Path.of(arguments[2]);
+        List<String> addresses = List.of(arguments[1].split(",", -1));
+        int index = Integer.parseInt(arguments[2]);
+        Path directory = Path.of(arguments[3]);
         return switch (arguments[0]) {
-            case "Carousel" -> new CarouselStore(index, directory, Long.parseLong(arguments[3]));
-            case "jgroups-raft" -> new JGroupsRaftStore(index, directory);
-            case "etcd" -> new EtcdStore(index);
+            case "Carousel" -> new CarouselStore(addresses, index, directory, Long.parseLong(arguments[4]));
+            case "jgroups-raft" -> new JGroupsRaftStore(addresses, index, directory);
+            case "etcd" -> new EtcdStore(addresses.get(index));
             default -> throw new IllegalArgumentException("Unknown system " + arguments[0]);
         };
     }
 
     private long[] run(String[] command) throws Exception {
-        if (command[0].equals("load")) {
-            Load.Result result = Load.run(store, Integer.parseInt(command[1]), Long.parseLong(command[2]));
-            return new long[] {result.writes(), result.nanos(), result.p50Nanos(), result.p99Nanos()};
-        }
-        return new long[] {
-            switch (command[0]) {
-                case "is-leader" -> store.isLeader() ? 1 : 0;
-                case "await-write" -> awaitWrite();
-                case "longest-pause" -> WritePauses.longestNanos(store, Long.parseLong(command[1]));
-                case "tune-for-locks" -> tuneForLocks(command[1].equals("1"));
-                case "request" -> request();
-                case "await-grant" -> grantNanos.join();
-                case "release" -> release();
-                case "fill" -> fill(Integer.parseInt(command[1]), Integer.parseInt(command[2]));
-                case "size" -> ((CarouselStore) store).localSize();
-                case "heap" -> liveHeapBytes();
-                default -> throw new IllegalArgumentException("Unknown command " + command[0]);
-            }
+        return switch (command[0]) {
+            case "writes" -> load(Load.writes(store), command);
+            case "reads" -> load(Load.reads(store), command);
+            default -> new long[] {runForNumber(command)};
+        };
+    }
+
+    private static long[] load(Load load, String[] command) {
+        Load.Result result = load.run(Integer.parseInt(command[1]), Long.parseLong(command[2]));
+        return new long[] {result.count(), result.nanos(), result.minNanos(), result.p50Nanos(), result.p99Nanos()};
+    }
+
+    private long runForNumber(String[] command) throws Exception {
+        return switch (command[0]) {
+            case "is-leader" -> store.isLeader() ? 1 : 0;
+            case "await-write" -> awaitWrite();
+            case "write-all-keys" -> Load.writeAllKeys(store);
+            case "longest-pause" -> WritePauses.longestNanos(store, Long.parseLong(command[1]));
+            case "tune-for-locks" -> tuneForLocks(command[1].equals("1"));
+            case "request" -> request();
+            case "await-grant" -> grantNanos.join();
+            case "release" -> release();
+            case "fill" -> fill(Integer.parseInt(command[1]), Integer.parseInt(command[2]));
+            case "size" -> ((CarouselStore) store).localSize();
+            case "heap" -> liveHeapBytes();
+            default -> throw new IllegalArgumentException("Unknown command " + command[0]);
         };
     }
 
@@ -90,7 +103,7 @@ public final class Member {
     private long awaitWrite() {
         CompletableFuture<Long> successNanos = new CompletableFuture<>();
         while (!successNanos.isDone()) {
-            store.put("key0", Load.VALUE).thenRun(() -> successNanos.complete(System.nanoTime()));
+            var _ = store.put("key0", Load.VALUE).thenRun(() -> successNanos.complete(System.nanoTime()));
             LockSupport.parkNanos(RETRY_NANOS);
         }
         return successNanos.join();

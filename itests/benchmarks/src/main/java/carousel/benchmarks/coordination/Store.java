@@ -1,14 +1,14 @@
 package carousel.benchmarks.coordination;
 
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/** One member's access to a replicated map and a lock. A future completes when a majority has synced the change. */
+/** One member's access to a replicated map and a lock. A change completes when a majority has synced it. */
 sealed interface Store permits CarouselStore, EtcdStore, JGroupsRaftStore {
-    List<String> ADDRESSES = List.of("127.0.0.1", "127.0.0.2", "127.0.0.3");
-
     /** Writes an entry. Thread-safe. */
     CompletableFuture<?> put(String key, byte[] value);
+
+    /** Reads an entry through the leader. The value is empty if the key is absent. Thread-safe. */
+    CompletableFuture<byte[]> get(String key);
 
     /** Queues for the lock. The future completes when this member holds it. */
     CompletableFuture<?> acquire();

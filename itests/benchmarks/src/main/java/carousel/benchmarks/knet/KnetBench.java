@@ -1,10 +1,10 @@
 package carousel.benchmarks.knet;
 
 import carousel.api.crypto.CryptoSettings;
-import carousel.api.knet.Knet;
-import carousel.api.knet.KnetListener;
+import carousel.api.internal.knet.Knet;
+import carousel.api.internal.knet.KnetListener;
+import carousel.api.internal.knet.LinkSettings;
 import carousel.api.knet.KnetSettings;
-import carousel.api.knet.LinkSettings;
 import carousel.api.transport.TransportProvider;
 import carousel.crypto.jce.internal.JceProvider;
 import carousel.knet.internal.AssembledKnet;

@@ -1,11 +1,11 @@
 package carousel.benchmarks.knet;
 
 import carousel.api.crypto.CryptoSettings;
-import carousel.api.knet.Knet;
-import carousel.api.knet.KnetFactory;
-import carousel.api.knet.KnetListener;
+import carousel.api.internal.knet.Knet;
+import carousel.api.internal.knet.KnetFactory;
+import carousel.api.internal.knet.KnetListener;
+import carousel.api.internal.knet.LinkSettings;
 import carousel.api.knet.KnetSettings;
-import carousel.api.knet.LinkSettings;
 import carousel.crypto.jce.internal.JceProvider;
 import carousel.itest.doubles.ManualLoop;
 import carousel.knet.internal.AssembledKnet;

@@ -1,7 +1,7 @@
 package carousel.benchmarks.totem;
 
-import carousel.api.totem.Totem;
-import carousel.api.totem.TotemNetwork;
+import carousel.api.internal.totem.Totem;
+import carousel.api.internal.totem.TotemNetwork;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.Arrays;

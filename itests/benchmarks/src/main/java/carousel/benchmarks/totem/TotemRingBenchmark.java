@@ -1,11 +1,11 @@
 package carousel.benchmarks.totem;
 
-import carousel.api.totem.ConfigurationChange;
-import carousel.api.totem.MessageGroup;
+import carousel.api.internal.totem.ConfigurationChange;
+import carousel.api.internal.totem.MessageGroup;
+import carousel.api.internal.totem.RingStore;
+import carousel.api.internal.totem.Totem;
+import carousel.api.internal.totem.TotemListener;
 import carousel.api.totem.RingState;
-import carousel.api.totem.RingStore;
-import carousel.api.totem.Totem;
-import carousel.api.totem.TotemListener;
 import carousel.api.totem.TotemSettings;
 import carousel.itest.doubles.ManualLoop;
 import carousel.totem.internal.TotemComponent;

@@ -1,8 +1,8 @@
 package carousel.service.maglev.xdp.internal;
 
-import carousel.api.maglev.Backend.Encapsulation;
-import carousel.api.maglev.DataPlane;
-import carousel.service.maglev.internal.plane.TunPlane;
+import carousel.api.internal.maglev.Backend.Encapsulation;
+import carousel.api.internal.maglev.DataPlane;
+import carousel.service.maglev.internal.balancer.plane.TunPlane;
 import java.io.IOException;
 import java.util.List;
 

@@ -1,13 +1,13 @@
 package carousel.service.maglev.xdp.internal;
 
-import carousel.api.maglev.Backend;
-import carousel.api.maglev.Backend.Encapsulation;
-import carousel.api.maglev.ForwardingSettings;
-import carousel.api.maglev.ForwardingState;
-import carousel.api.maglev.HashKey;
-import carousel.api.maglev.LookupTable;
-import carousel.api.maglev.Pool;
-import carousel.api.maglev.VirtualAddress;
+import carousel.api.internal.maglev.Backend;
+import carousel.api.internal.maglev.Backend.Encapsulation;
+import carousel.api.internal.maglev.ForwardingSettings;
+import carousel.api.internal.maglev.ForwardingState;
+import carousel.api.internal.maglev.HashKey;
+import carousel.api.internal.maglev.LookupTable;
+import carousel.api.internal.maglev.Pool;
+import carousel.api.internal.maglev.VirtualAddress;
 import java.io.IOException;
 import java.net.Inet4Address;
 import java.net.Inet6Address;
@@ -46,7 +46,8 @@ final class BenchStates {
                 CONNECTIONS,
                 "bench",
                 interfaces,
-                false);
+                false,
+                null);
         return new ForwardingState(
                 1,
                 settings,
@@ -65,7 +66,9 @@ final class BenchStates {
                 VirtualAddress.FlowKey.FIVE_TUPLE,
                 true,
                 true,
-                VirtualAddress.Echo.FORWARD);
+                VirtualAddress.Echo.FORWARD,
+                null,
+                false);
     }
 
     /** Backends with equal shares of a table of the usual size. */

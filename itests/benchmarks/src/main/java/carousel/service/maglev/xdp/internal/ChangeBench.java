@@ -1,8 +1,8 @@
 package carousel.service.maglev.xdp.internal;
 
-import carousel.api.maglev.Backend.Encapsulation;
-import carousel.api.maglev.ForwardingState;
-import carousel.api.maglev.VirtualAddress;
+import carousel.api.internal.maglev.Backend.Encapsulation;
+import carousel.api.internal.maglev.ForwardingState;
+import carousel.api.internal.maglev.VirtualAddress;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;

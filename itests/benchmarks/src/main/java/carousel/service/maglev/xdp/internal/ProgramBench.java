@@ -1,7 +1,7 @@
 package carousel.service.maglev.xdp.internal;
 
-import carousel.api.maglev.Backend.Encapsulation;
-import carousel.api.maglev.ForwardingState;
+import carousel.api.internal.maglev.Backend.Encapsulation;
+import carousel.api.internal.maglev.ForwardingState;
 import com.sun.jna.Memory;
 import com.sun.jna.Pointer;
 import java.io.IOException;

@@ -1,10 +1,10 @@
 package carousel.service.maglev.xdp.internal;
 
-import carousel.api.maglev.ForwardingState;
-import carousel.service.maglev.internal.packet.Forwarder;
-import carousel.service.maglev.internal.packet.PacketBatch;
-import carousel.service.maglev.internal.packet.PacketSender;
-import carousel.service.maglev.internal.table.MaglevTable;
+import carousel.api.internal.maglev.ForwardingState;
+import carousel.service.maglev.internal.balancer.packet.Forwarder;
+import carousel.service.maglev.internal.balancer.packet.PacketBatch;
+import carousel.service.maglev.internal.balancer.packet.PacketSender;
+import carousel.service.maglev.internal.balancer.table.MaglevTable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
@@ -37,7 +37,7 @@ public final class UserBench {
     /** Measures everything. */
     public static void main(String[] arguments) throws IOException, InterruptedException {
         int rounds = Integer.parseInt(arguments[0]);
-        var unused = MaglevTable.fill(
+        var _ = MaglevTable.fill(
                 List.of("one"), new int[] {1}, 2); // the search for its classes in dozens of jars is not timed
         print("the first table of the process, ms", 0, 1, () -> tableMillis(BACKENDS, MaglevTable.DEFAULT_SIZE));
         print(
@@ -107,7 +107,7 @@ public final class UserBench {
         int[] weights = new int[backends];
         Arrays.fill(weights, 1);
         long begin = System.nanoTime();
-        var unused = MaglevTable.fill(names, weights, slots);
+        var _ = MaglevTable.fill(names, weights, slots);
         return (System.nanoTime() - begin) / 1e6;
     }
 
