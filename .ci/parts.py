@@ -56,7 +56,7 @@ def parts_of_test(file: Path, method: str) -> set[str]:
 
 def of_guarantees() -> set[str]:
     """Returns the parts that run the integration tests of the guarantees."""
-    page = (ROOT / "docs/reference/guarantee-details.md").read_text(encoding="utf-8")
+    page = (ROOT / "docs/operating/guarantees.md").read_text(encoding="utf-8")
     return {
         part
         for name, method in re.findall(r"`(\w+IT)#(\w+)`", page)

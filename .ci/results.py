@@ -20,6 +20,7 @@ ROW = "{:<19} {:<7} {:>7}  {:<10}  {:<15}  {}\n"
 NOT_PRODUCT = re.compile(
     r"\.ci/|docs/|mkdocs\.yml|cnf/(checks|manual|mutations|released)/|itests/(?!support/)|[^/]*\.md$"
     r"|cnf/commands/(develop|lint|test)\.sh|(?!launcher/distributions/).*/(src/test/|README\.md$)"
+    r"|(?!.*/src/).*/spec/"
 )
 
 

@@ -18,7 +18,7 @@ class ResultsTest(unittest.TestCase):
         self.write(".ci/steps", '#!/bin/sh\necho "ran $1"\neval "$(printenv "$1")"\n')
         self.write(".gitignore", ".carousel\n")
         self.write("bundles/a/src/main/A.java", "1")
-        self.write("docs/reference/guarantee-details.md", "")
+        self.write("docs/operating/guarantees.md", "")
         self.git("init")
         self.commit()
 

@@ -1,10 +1,10 @@
-import carousel.service.maglev.internal.packet.HeaderParser;
-import carousel.service.maglev.internal.packet.IcmpResponder;
-import carousel.service.maglev.internal.packet.PacketContext;
-import carousel.service.maglev.internal.packet.PacketSender;
-import carousel.service.maglev.internal.packet.TunnelInput;
-import carousel.service.maglev.internal.packet.ip.Protocol;
-import carousel.service.maglev.internal.plane.TunDevice;
+import carousel.service.maglev.internal.balancer.packet.HeaderParser;
+import carousel.service.maglev.internal.balancer.packet.IcmpResponder;
+import carousel.service.maglev.internal.balancer.packet.PacketContext;
+import carousel.service.maglev.internal.balancer.packet.PacketSender;
+import carousel.service.maglev.internal.balancer.packet.TunnelInput;
+import carousel.service.maglev.internal.common.ip.Protocol;
+import carousel.service.maglev.internal.balancer.plane.TunDevice;
 import com.sun.jna.Native;
 import com.sun.jna.Pointer;
 import java.io.BufferedReader;

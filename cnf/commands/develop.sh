@@ -27,7 +27,7 @@ help_verify() {
 Decodes and re-encodes every packet of the captures in a directory, and compares the bytes. KIND is the protocol:
 
   knet     recordings of libknet, *.json in the format of itests/recordings/README.md
-  ipc      exchanges of Corosync's clients with a daemon, *.json in the format of docs/protocol/ipc-wire.md, section 16
+  ipc      exchanges of Corosync's clients with a daemon, *.json as in bundles/ipc/spec/ipc-wire.md, section 16
   maglev   test vectors of the load balancer, *.json: lookup tables, flow hashes, and input and output packets
   totem    ring traffic over knet or udpu, *.pcap.gz; Carousel replays it and must decide as the daemons did
 
@@ -103,7 +103,7 @@ Runs a benchmark on this machine, and compares with the other product if it is i
   embedded    CPU time and latency of an embedded node at everyday rates, compared with JGroups
   jgroups     three embedded nodes compared with JGroups: time to the first message, throughput, latency, memory
   coordination
-              durable writes, lock hand-over and the loss of the leader, compared with jgroups-raft and etcd
+              writes, reads, lock hand-over and failover, also with a network delay, compared with jgroups-raft and etcd
   recovery    the time and memory with which a node joins a large map, or restarts from its data directory
   knet        Carousel's knet compared with libknet: messages per second, CPU time per message
   maglev      the kernel load balancer compared with nftables and HAProxy: CPU time per packet and per connection

@@ -5,7 +5,7 @@ help_lint() {
     cat << 'END'
 ./carousel lint [MODULE]
 Checks all Java code, including the tests, with Error Prone, NullAway and the formatter. Checks the scripts with
-shellcheck, ruff, mypy and ESLint, and the sources against the rules in CONTRIBUTING.md. Runs no test.
+shellcheck, ruff, mypy and ESLint, and the sources against the rules in cnf/README.md. Runs no test.
 
 With MODULE, such as bundles/totem or totem, it checks only the Java code of that module, and needs only a JDK and
 Maven. Otherwise it also needs Python 3, shellcheck, mypy, npm, and either ruff or micromamba.

@@ -52,12 +52,12 @@ test_all() {
         --soak,,) set -- -Pall,soak "$@" ;;
         --slice,,) set -- -Pall "-Dcarousel.tests.excluded=soak & !$topic" "$@" ;;
         --topic,,)
-            module=itests
+            module=itests/system
             set -- -Psoak "-Dcarousel.tests=$topic" "-Dcarousel.tests.alone=alone & $topic" "$@"
             ;;
         --*) misuse "$scope cannot be combined with a module" ;;
         ,*,) set -- -Dcarousel.unit.excluded=nothing "$@" ;;
-        ,itests,*) set -- "-Dit.test=$class" "$@" ;;
+        ,itests/system,*) set -- "-Dit.test=$class" "$@" ;;
         *) set -- "-Dtest=$class" "$@" ;;
     esac
     [ -z "$module" ] || set -- -pl "$module" -am "-Dcarousel.tested=$module" "$@"

@@ -15,8 +15,8 @@ if (location.protocol === "file:") {
 
 // Runs in the worker. Its results are lists of sections, one list for each page, and begin with the best match.
 function rankUsersPagesFirst() {
-    // A match in a heading counts 1,000 times, so a specification's heading now equals the text of a user's page.
-    const score = ([best]) => best.score * (/^(protocol\/|CHANGELOG)/.test(best.location) ? 0.001 : 1);
+    // A match in a heading counts 1,000 times, so a heading of the changelog now equals the text of a user's page.
+    const score = ([best]) => best.score * (best.location.startsWith("CHANGELOG") ? 0.001 : 1);
     const post = self.postMessage.bind(self);
     self.postMessage = (message) => {
         message.data?.items?.sort((first, second) => score(second) - score(first));

@@ -6,7 +6,7 @@ from pathlib import Path
 TESTS = Path(__file__).resolve().parents[1]
 DEFINITION = TESTS / "doubles/src/main/resources/previous-release.properties"
 PREVIOUS_VERSION = DEFINITION.read_text().partition("previous.release=")[2].split()[0]
-ARCHIVE = TESTS / f"src/test/resources/full-{PREVIOUS_VERSION}.tar.gz"
+ARCHIVE = TESTS / f"system/src/test/resources/full-{PREVIOUS_VERSION}.tar.gz"
 
 # The programs, bundles and maintainer scripts are the release's own. The third-party libraries and the files outside
 # /usr/share/carousel come from the current package, as in EarlierDistribution.java.

@@ -100,10 +100,10 @@ SIMULATORS: tuple[Simulator, ...] = (
     RingSimulator("satellites", "a ring with satellites", 1, 8, ("--satellites", "8", "--minutes", "0.4")),
     SeededTests(
         "raft", "Raft with crashes, disk faults and membership changes", 4, 20,
-        "bundles/coordination", "carousel.blocks.internal.replication.raft",
+        "bundles/coordination", "carousel.blocks.internal.raft",
         (
             "FaultSimulationTest#keepsInvariantsUnderCombinedFaults",
-            "FaultSimulationTest#recoversFromAnInterruptedFoundingOrContinuation",
+            "FaultSimulationTest#recoversFromAnInterruptedBootstrapOrContinuation",
         ),
     ),
     SeededTests(
@@ -138,7 +138,7 @@ SIMULATORS: tuple[Simulator, ...] = (
     ),
     SeededTests(
         "singletons", "the placement of singletons, and maintenance modes", 2, 10,
-        "services/sam", "carousel.service.sam.internal.singleton",
+        "services/sam", "carousel.service.sam.internal.singleton.placement",
         (
             "PlacementTest#neverRunsTwoInstancesAndTokensRise",
             "PlacementTest#neverRunsTwoInstancesAndObeysCompletedMaintenanceRequests",
@@ -156,7 +156,7 @@ SIMULATORS: tuple[Simulator, ...] = (
     ),
     SeededTests(
         "balancers", "the state that load balancers share", 1, 5,
-        "services/maglev", "carousel.service.maglev.internal.control",
+        "services/maglev", "carousel.service.maglev.internal.common.control",
         ("RandomFaultsTest#balancersOfEachPartitionAgreeAndRecover",),
     ),
     SeededTests(
@@ -194,6 +194,6 @@ DEPLOYMENTS = (
     ),
     Deployment(
         "consistency", "the history of five JVMs with locks and maps",
-        "itests/consistency/run", ("--minutes", "{minutes}"), ("itests",),
+        "itests/consistency/run", ("--minutes", "{minutes}"), ("itests/system",),
     ),
 )  # fmt: skip

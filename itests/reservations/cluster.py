@@ -180,7 +180,7 @@ class Cluster:
         return record
 
     def await_earlier_owners(self, owner: Record) -> None:
-        """Waits until a stop of this instance would remove its keys, by rule 5 of docs/protocol/reservations.md.
+        """Waits until a stop of this instance would remove its keys, by rule 5 of services/sam/spec/reservations.md.
 
         The nodes wait for the reset of a failed server even after it has booted again, and a pause extends that wait.
         """

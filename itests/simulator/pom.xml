@@ -7,7 +7,9 @@
   <artifactId>carousel.itest.simulator</artifactId>
   <properties>
     <carousel.test.compilers>${carousel.optimising}</carousel.test.compilers>
-    <carousel.build.inputs>itests/system/src/test/resources itests/doubles/src/main/resources</carousel.build.inputs>
+    <carousel.build.inputs>
+      itests/system/src/test/resources itests/doubles/src/main/resources itests/simulator/spec/scenarios
+    </carousel.build.inputs>
   </properties>
   <dependencies>
     <dependency><groupId>carousel</groupId><artifactId>carousel.api</artifactId><version>${project.version}</version></dependency>
@@ -35,7 +37,7 @@
           <configuration>
             <target>
               <property file="${project.basedir}/../doubles/src/main/resources/previous-release.properties"/>
-              <untar src="${project.basedir}/../src/test/resources/full-${previous.release}.tar.gz" compression="gzip" overwrite="false"
+              <untar src="${project.basedir}/../system/src/test/resources/full-${previous.release}.tar.gz" compression="gzip" overwrite="false"
                      dest="${project.build.outputDirectory}/carousel/itest/simulator">
                 <patternset includes="bundles/carousel.knet-*.jar,bundles/carousel.totem-*.jar"/>
                 <flattenmapper/>

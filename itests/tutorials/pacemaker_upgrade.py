@@ -15,7 +15,6 @@ from traffic import Traffic
 from upgrade import RUNNING_VERSION, UPGRADE, await_all_votes, install_previous_release
 
 ROLLBACK = f"apt install --allow-downgrades carousel='{PREVIOUS_VERSION}*'"
-NOTICE = "this upgrade changes the node's failure detection"
 KEY_BYTES = 256
 
 NODES = "".join(
@@ -81,8 +80,7 @@ def replace_package(machines: Machines, shell: Shell, command: str) -> None:
     is_upgrade = command == UPGRADE
     traffic = machines.traffic = Traffic(machines.hosts, f"{shell.name}-{'upgrade' if is_upgrade else 'rollback'}")
     traffic.start(machines.running())
-    output = shell.run(command)
-    expect(NOTICE not in output, f"the package announces a change of the failure detection:\n{output}")
+    shell.run(command)
     expect((shell.run(RUNNING_VERSION).strip() != PREVIOUS_VERSION) == is_upgrade, f"{shell.name} has not restarted")
     for each in machines.running():
         await_all_votes(each)

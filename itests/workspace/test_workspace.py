@@ -140,15 +140,13 @@ class WorkspaceTest(unittest.TestCase):
         self.assertEqual(1, status)
         self.assertIn("org.tukaani:xz:1.9", output)
 
-    def test_comparison_names_a_missing_export(self):
+    def test_comparison_names_a_missing_header(self):
         self.addCleanup(self.bnd, "build", "-P", "bundles")
-        with self.changed("bundles/coordination/bnd.bnd", "Export-Package: .*", ""):
+        with self.changed("bundles/coordination/bnd.bnd", "Automatic-Module-Name: .*", ""):
             self.bnd("build", "-P", "bundles")
             status, output = self.compare()
         self.assertEqual(1, status)
-        self.assertRegex(
-            output, r"carousel.blocks: only Maven has the header Export-Package: carousel.blocks;.*version=\"1.3\""
-        )
+        self.assertIn("carousel.blocks: only Maven has the header Automatic-Module-Name", output)
 
     def test_provider_gets_a_new_package_that_uses_shared_code(self):
         self.addCleanup(self.bnd, "build", "-P", "compression-providers")
@@ -161,7 +159,7 @@ class WorkspaceTest(unittest.TestCase):
         self.bnd("build", "-P", "compression-providers")
         with zipfile.ZipFile(self.workspace / "compression-providers/generated/carousel.compression.zlib.jar") as jar:
             self.assertIn("carousel/compression/zlib/added/Added.class", jar.namelist())
-            self.assertIn("carousel/text/value/Booleans.class", jar.namelist())
+            self.assertIn(b"carousel.text.value", jar.read("META-INF/MANIFEST.MF").replace(b"\r\n ", b""))
 
     def test_compile_error_keeps_the_last_good_classes_in_the_jars(self):
         self.addCleanup(self.bnd, "build", "-P", "compression-providers")

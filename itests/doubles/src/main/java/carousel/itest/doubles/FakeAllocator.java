@@ -1,7 +1,7 @@
 package carousel.itest.doubles;
 
-import carousel.api.os.RegionPool;
-import carousel.api.os.SharedMemory.Region;
+import carousel.api.internal.os.RegionPool;
+import carousel.api.internal.os.SharedMemory.Region;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 

@@ -22,7 +22,7 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /** A node as its services see it: keeps what they send, and writes down what it is told. What no test expects to be asked throws. */
-public class FakeNode implements ServiceContext, NodeControl {
+public class FakeNode implements ServiceContext, PartialControl {
     /** What the node was told. */
     public final List<String> log = new ArrayList<>();
 

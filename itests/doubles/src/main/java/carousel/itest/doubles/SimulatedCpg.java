@@ -2,15 +2,14 @@ package carousel.itest.doubles;
 
 import carousel.api.CorosyncException;
 import carousel.api.CorosyncStatus;
-import carousel.api.cpg.Cpg;
 import carousel.api.cpg.CpgSession;
 import carousel.api.cpg.GroupListener;
 import carousel.api.cpg.GroupMember;
 import carousel.api.cpg.GroupName;
-import carousel.api.cpg.InternalGroup;
-import carousel.api.cpg.InternalGroupListener;
 import carousel.api.cpg.JoinRequest;
 import carousel.api.cpg.RingListener;
+import carousel.api.internal.cpg.InternalGroup;
+import carousel.api.internal.cpg.InternalGroupListener;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -19,7 +18,7 @@ import java.util.concurrent.Executor;
 import java.util.function.IntSupplier;
 
 /** The service of one node of a {@link SimulatedGroup}. */
-final class SimulatedCpg implements Cpg {
+final class SimulatedCpg implements PartialCpg {
     private final SimulatedGroup simulation;
     private final SimulatedNode node;
     private final IntSupplier processIds;

@@ -2,7 +2,6 @@ package carousel.itest.doubles;
 
 import carousel.api.CorosyncException;
 import carousel.api.CorosyncStatus;
-import carousel.api.cpg.CpgSession;
 import carousel.api.cpg.DatagramListener;
 import carousel.api.cpg.GroupChange;
 import carousel.api.cpg.GroupChange.Changed;
@@ -10,10 +9,10 @@ import carousel.api.cpg.GroupChange.Reason;
 import carousel.api.cpg.GroupListener;
 import carousel.api.cpg.GroupMember;
 import carousel.api.cpg.GroupName;
-import carousel.api.cpg.InternalGroup;
-import carousel.api.cpg.InternalGroupChange;
-import carousel.api.cpg.InternalGroupListener;
 import carousel.api.cpg.JoinRequest;
+import carousel.api.internal.cpg.InternalGroup;
+import carousel.api.internal.cpg.InternalGroupChange;
+import carousel.api.internal.cpg.InternalGroupListener;
 import carousel.itest.doubles.SimulatedGroup.Ring;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
@@ -24,7 +23,7 @@ import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
 /** A member of a {@link SimulatedGroup}, with its unsent messages and its listener's backlog. */
-final class SimulatedSession implements CpgSession {
+final class SimulatedSession implements PartialSession {
     /** An entry in a ring's total order. */
     sealed interface Event {
         SimulatedSession sender();
@@ -265,7 +264,7 @@ final class SimulatedSession implements CpgSession {
     public CompletableFuture<Void> multicastToObservers(ByteBuffer message) {
         return listener instanceof InternalGroupListener
                 ? queue(message, true)
-                : CpgSession.super.multicastToObservers(message);
+                : PartialSession.super.multicastToObservers(message);
     }
 
     private CompletableFuture<Void> queue(ByteBuffer bytes, boolean isForObservers) {

@@ -10,7 +10,7 @@ import carousel.api.cpg.CpgSession;
 import carousel.api.cpg.GroupChange;
 import carousel.api.cpg.GroupListener;
 import carousel.api.cpg.GroupMember;
-import carousel.api.cpg.InternalGroupListener;
+import carousel.api.internal.cpg.InternalGroupListener;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,6 +1,9 @@
 package carousel.administration.internal;
 
 import carousel.api.cpg.GroupMember;
+import carousel.api.internal.NodeNames;
+import carousel.common.crypto.AesGcm;
+import carousel.common.group.PeerReply;
 import carousel.common.wire.Decoder;
 import carousel.common.wire.Encoder;
 import carousel.itest.fuzz.GroupInput;
@@ -9,7 +12,6 @@ import carousel.itest.fuzz.Violation;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Objects;
-import java.util.Random;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
@@ -19,7 +21,7 @@ import java.util.stream.Stream;
  * envelope, and step 2 sends them unencrypted.
  */
 public final class AdministrationTarget implements AuthenticatedPeers.Listener {
-    private static final MessageCipher KEY = new MessageCipher(new byte[128]);
+    private static final AesGcm KEY = new AesGcm(new byte[128], "carousel.administration 1");
     private static final int PROOF = 2;
     private static final int REQUEST = 3;
     private static final int REPLY = 4;
@@ -30,12 +32,11 @@ public final class AdministrationTarget implements AuthenticatedPeers.Listener {
     private int requests;
 
     private AdministrationTarget() {
-        AuthenticatedPeers peers =
-                new AuthenticatedPeers(listener -> group.join(AuthenticatedPeers.GROUP, listener), KEY, new Random(1));
+        AuthenticatedPeers peers = new AuthenticatedPeers(group, new byte[128], () -> NodeNames.NONE, (_, _) -> {});
         peers.join(this);
         group.togglePeer();
-        ByteBuffer challenge = Objects.requireNonNull(
-                KEY.decrypt(LoopbackGroup.SELF, group.drain().get(0)));
+        ByteBuffer challenge = ByteBuffer.wrap(Objects.requireNonNull(
+                KEY.decrypt(PeerFields.array(group.drain().get(0)), encode(LoopbackGroup.SELF))));
         send(new Encoder()
                 .putInt(PROOF)
                 .putLong(challenge.getLong(challenge.limit() - Long.BYTES))
@@ -52,7 +53,7 @@ public final class AdministrationTarget implements AuthenticatedPeers.Listener {
         int before = requests;
         switch (step % 3) {
             case 0 -> send(message);
-            case 1 -> group.deliver(KEY.encrypt(LoopbackGroup.PEER, message));
+            case 1 -> group.deliver(encrypt(message));
             default -> {
                 group.deliver(message);
                 Violation.require(requests == before, "an unencrypted message became a request");
@@ -64,7 +65,15 @@ public final class AdministrationTarget implements AuthenticatedPeers.Listener {
     private void send(ByteBuffer body) {
         ByteBuffer message =
                 new Encoder().putLong(1).putLong(++sent).putBytes(body).toBuffer();
-        group.deliver(KEY.encrypt(LoopbackGroup.PEER, message));
+        group.deliver(encrypt(message));
+    }
+
+    private static ByteBuffer encrypt(ByteBuffer message) {
+        return ByteBuffer.wrap(KEY.encrypt(PeerFields.array(message), encode(LoopbackGroup.PEER)));
+    }
+
+    private static byte[] encode(GroupMember member) {
+        return new Encoder().putInt(member.nodeId()).putInt(member.processId()).toArray();
     }
 
     @Override
@@ -91,7 +100,7 @@ public final class AdministrationTarget implements AuthenticatedPeers.Listener {
         EntryRevision revision = new EntryRevision(1000, 2);
         CatalogueEntry.Deployed bundle = new CatalogueEntry.Deployed(revision, "shop", "1.0.0", "ab12");
         CatalogueEntry.Setting setting = new CatalogueEntry.Setting(revision, "all", "shop", "port", "80");
-        ByteBuffer receivers = PeerFields.encodeMembers(List.of(LoopbackGroup.SELF));
+        byte[] receivers = encode(LoopbackGroup.SELF);
         Stream<Encoder> requests = Stream.of(
                         new PeerRequest.Begin(bundle),
                         new PeerRequest.Chunk(ByteBuffer.allocate(8)),

@@ -1,5 +1,7 @@
 package carousel.console.internal;
 
+import carousel.common.wire.Decoder;
+import carousel.common.wire.Encoder;
 import carousel.console.internal.action.Action;
 import carousel.console.internal.support.ConsolePeers;
 import carousel.console.internal.support.JsonBytes;
@@ -9,17 +11,19 @@ import carousel.itest.fuzz.GroupInput;
 import carousel.itest.fuzz.LoopbackGroup;
 import carousel.itest.fuzz.Violation;
 import java.nio.ByteBuffer;
+import java.util.Arrays;
 import java.util.List;
 import java.util.regex.Pattern;
 
 /**
  * Fuzzes a console with the messages of another one. Nothing may be thrown, a message gets at most one response, and
- * the subject of an accepted action cannot be a path.
+ * the subject of an accepted action cannot be a path. Even steps send the bytes as a request, and odd steps as they are.
+ * A fuzzer cannot encrypt a call, so each step also passes the bytes after the first to the handler of decrypted calls.
  */
 public final class ConsoleTarget implements ConsolePeers.Handler {
     private static final Pattern WORD = Pattern.compile("\\w*");
+    private static final int REQUEST = 3;
 
-    /** Violations are kept here because {@link ConsolePeers} turns an exception of a call into a response. */
     private String subject = "";
 
     private ConsoleTarget() {}
@@ -28,13 +32,35 @@ public final class ConsoleTarget implements ConsolePeers.Handler {
     public static void fuzzerTestOneInput(byte[] input) {
         ConsoleTarget console = new ConsoleTarget();
         LoopbackGroup group = new LoopbackGroup();
-        new ConsolePeers(console, Runnable::run, 0).join(group);
+        new ConsolePeers(console, Runnable::run).join(group);
         group.togglePeer();
         GroupInput.play(input, (step, message) -> {
-            group.deliver(message);
+            group.deliver(step % 2 == 0 ? request(message) : message);
             Violation.require(group.drain().size() <= 1, "one message got several responses");
-            Violation.require(WORD.matcher(console.subject).matches(), "an action names a path");
+            console.handleAsEachCall(message);
         });
+    }
+
+    private static ByteBuffer request(ByteBuffer content) {
+        Encoder receivers = new Encoder().putInt(LoopbackGroup.SELF.nodeId()).putInt(LoopbackGroup.SELF.processId());
+        Encoder body = new Encoder()
+                .putInt(REQUEST)
+                .putBytes(receivers.toBuffer())
+                .putRaw(new Decoder(content).getRaw(content.remaining()));
+        return new Encoder().putLong(-1).putLong(1).putBytes(body.toBuffer()).toBuffer();
+    }
+
+    private void handleAsEachCall(ByteBuffer message) {
+        byte[] bytes = new Decoder(message).getRaw(message.remaining());
+        byte[] body = Arrays.copyOfRange(bytes, Math.min(1, bytes.length), bytes.length);
+        for (ConsolePeers.Kind kind : ConsolePeers.Kind.values()) {
+            try {
+                var _ = handle(LoopbackGroup.PEER.nodeId(), kind, body);
+            } catch (RuntimeException e) {
+                continue; // The console turns it into an error response.
+            }
+            Violation.require(WORD.matcher(subject).matches(), "an action names a path");
+        }
     }
 
     @Override
@@ -81,18 +107,11 @@ public final class ConsoleTarget implements ConsolePeers.Handler {
                 seed('D', ""),
                 seed('F', act),
                 seed('P', new Action.Signed(new Action.Confirmed(act, preview), "operator")),
-                seed('E', 4096),
-                seed('a', preview),
-                seed('r', "no"));
+                seed('E', 4096));
     }
 
     private static byte[] seed(char kind, Object body) {
-        byte[] json = JsonBytes.of(body);
-        return GroupInput.of(ByteBuffer.allocate(1 + Integer.BYTES + Long.BYTES + json.length)
-                .put((byte) kind)
-                .putInt(LoopbackGroup.SELF.nodeId())
-                .putLong(1)
-                .put(json)
-                .flip());
+        return GroupInput.of(
+                new Encoder().putByte(kind).putRaw(JsonBytes.of(body)).toBuffer());
     }
 }

@@ -1,12 +1,12 @@
 package carousel.itest.fuzz;
 
 import carousel.api.crypto.CryptoSettings;
-import carousel.api.knet.ConnectivitySettings;
+import carousel.api.internal.knet.ConnectivitySettings;
+import carousel.api.internal.knet.Knet;
+import carousel.api.internal.knet.KnetListener;
+import carousel.api.internal.knet.LinkSettings;
 import carousel.api.knet.DropReason;
-import carousel.api.knet.Knet;
-import carousel.api.knet.KnetListener;
 import carousel.api.knet.KnetSettings;
-import carousel.api.knet.LinkSettings;
 import carousel.api.knet.LinkStatus;
 import carousel.api.knet.NodeReport;
 import carousel.api.transport.TransportLink;

@@ -1,6 +1,5 @@
 package carousel.itest.fuzz;
 
-import carousel.api.cpg.Cpg;
 import carousel.api.cpg.CpgSession;
 import carousel.api.cpg.GroupChange;
 import carousel.api.cpg.GroupChange.Changed;
@@ -8,10 +7,12 @@ import carousel.api.cpg.GroupChange.Reason;
 import carousel.api.cpg.GroupListener;
 import carousel.api.cpg.GroupMember;
 import carousel.api.cpg.GroupName;
-import carousel.api.cpg.InternalGroupChange;
-import carousel.api.cpg.InternalGroupListener;
 import carousel.api.cpg.JoinRequest;
 import carousel.api.cpg.RingListener;
+import carousel.api.internal.cpg.InternalGroupChange;
+import carousel.api.internal.cpg.InternalGroupListener;
+import carousel.itest.doubles.PartialCpg;
+import carousel.itest.doubles.PartialSession;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -24,7 +25,7 @@ import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /** An internal group of two participants: the service under test, and a peer whose messages the fuzzer writes. */
-public final class LoopbackGroup implements Cpg, CpgSession {
+public final class LoopbackGroup implements PartialCpg, PartialSession {
     /** Services have process ids from 2^30. */
     private static final int PROCESS_ID = (1 << 30) + 100;
 

@@ -97,8 +97,8 @@ public final class FrameTarget {
         NodeVotes votes =
                 new NodeVotes(2, NodeVotes.State.LEAVING, 1, 3, new NodeVotes.DeviceFlags(true, false, true, false));
         List<Frame> frames = new ArrayList<>(List.of(
-                new Frame.ParentHello(Frame.VERSION, "cluster", 2, 1001, true, ring, members),
-                new Frame.SatelliteHello(Frame.VERSION, "cluster", 1001, "edge"),
+                new Frame.ParentHello(Frame.PARENT_VERSION, "cluster", 2, 1001, true, ring, members),
+                new Frame.SatelliteHello(Frame.SATELLITE_VERSION, "cluster", 1001, "edge", ""),
                 new Frame.Rejection("no"),
                 new Frame.Ring(members, members, ring),
                 new Frame.Delivered(3, ByteBuffer.allocate(8)),

@@ -1,6 +1,6 @@
 package carousel.itest.growth;
 
-import carousel.api.maglev.LoadBalancer;
+import carousel.api.internal.maglev.LoadBalancer;
 import carousel.api.sam.Sam;
 import carousel.api.satellite.Satellites;
 import java.util.concurrent.CompletableFuture;

@@ -1,14 +1,14 @@
 package carousel.satellite.internal;
 
+import carousel.api.internal.totem.ConfigurationChange;
+import carousel.api.internal.totem.MessageGroup;
+import carousel.api.internal.totem.TotemListener;
 import carousel.api.knet.ChannelListener;
 import carousel.api.loop.EventLoop;
 import carousel.api.service.ClusterService;
 import carousel.api.service.NodeControl;
 import carousel.api.service.RequestHeader;
 import carousel.api.service.ServiceContext;
-import carousel.api.totem.ConfigurationChange;
-import carousel.api.totem.MessageGroup;
-import carousel.api.totem.TotemListener;
 import carousel.loop.NettyEventLoop;
 import carousel.satellite.link.LinkSecurity;
 import io.netty.bootstrap.ServerBootstrap;

@@ -1,6 +1,6 @@
 package carousel.itest.simulator;
 
-import carousel.api.totem.MessageGroup;
+import carousel.api.internal.totem.MessageGroup;
 import carousel.api.totem.RingId;
 import carousel.itest.simulator.check.Checker;
 import carousel.itest.simulator.check.NodeLog;

@@ -1,13 +1,13 @@
 package carousel.itest.simulator;
 
-import carousel.api.knet.ConnectivitySettings;
-import carousel.api.knet.Knet;
-import carousel.api.knet.KnetFactory;
-import carousel.api.knet.KnetListener;
+import carousel.api.internal.knet.ConnectivitySettings;
+import carousel.api.internal.knet.Knet;
+import carousel.api.internal.knet.KnetFactory;
+import carousel.api.internal.knet.KnetListener;
+import carousel.api.internal.knet.LinkSettings;
+import carousel.api.internal.totem.FailoverSettings;
+import carousel.api.internal.totem.Totem;
 import carousel.api.knet.KnetSettings;
-import carousel.api.knet.LinkSettings;
-import carousel.api.totem.FailoverSettings;
-import carousel.api.totem.Totem;
 import carousel.api.totem.TotemSettings;
 import carousel.knet.internal.KnetComponent;
 import java.nio.ByteBuffer;
@@ -122,6 +122,13 @@ final class NodeLinks implements KnetListener {
     public void connectivityChanged() {
         if (totem != null) {
             totem.connectivityChanged();
+        }
+    }
+
+    @Override
+    public void afterHeartbeat() {
+        if (totem != null) {
+            totem.afterHeartbeat();
         }
     }
 }

@@ -1,8 +1,8 @@
 package carousel.itest.simulator;
 
-import carousel.api.knet.Connectivity;
-import carousel.api.knet.Knet;
-import carousel.api.totem.TotemNetwork;
+import carousel.api.internal.knet.Connectivity;
+import carousel.api.internal.knet.Knet;
+import carousel.api.internal.totem.TotemNetwork;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 

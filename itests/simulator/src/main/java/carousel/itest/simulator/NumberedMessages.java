@@ -1,7 +1,7 @@
 package carousel.itest.simulator;
 
-import carousel.api.totem.MessageGroup;
-import carousel.api.totem.Totem;
+import carousel.api.internal.totem.MessageGroup;
+import carousel.api.internal.totem.Totem;
 import carousel.itest.simulator.check.Checker;
 import carousel.itest.simulator.check.NodeLog;
 import java.nio.ByteBuffer;

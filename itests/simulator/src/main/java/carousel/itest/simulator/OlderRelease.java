@@ -1,7 +1,7 @@
 package carousel.itest.simulator;
 
-import carousel.api.knet.KnetFactory;
-import carousel.api.totem.TotemFactory;
+import carousel.api.internal.knet.KnetFactory;
+import carousel.api.internal.totem.TotemFactory;
 import carousel.api.transport.TransportProvider;
 import carousel.itest.doubles.PreviousRelease;
 import java.io.IOException;
@@ -10,13 +10,17 @@ import java.io.UncheckedIOException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
 
-/** Loads the previous release's Totem and knet bundles from the simulator's resources. They use this build's API. */
+/**
+ * Loads the previous release's Totem and knet bundles from the simulator's resources. They use this build's API, through
+ * {@link RenamedApi}.
+ */
 public final class OlderRelease extends ClassLoader {
     private static final List<String> BUNDLES = List.of("carousel.totem", "carousel.knet");
-    private static final OlderRelease LOADER = new OlderRelease();
+    static final OlderRelease LOADER = new OlderRelease();
 
     /** The files of the jars, by path. */
     private final Map<String, byte[]> files = new HashMap<>();
@@ -66,15 +70,33 @@ public final class OlderRelease extends ClassLoader {
         }
     }
 
+    List<String> classNames() {
+        return files.keySet().stream()
+                .filter(path -> path.endsWith(".class"))
+                .map(path -> path.replaceFirst("\\.class$", "").replace('/', '.'))
+                .toList();
+    }
+
+    byte[] code(String className) {
+        return RenamedApi.apply(Objects.requireNonNull(files.get(path(className))));
+    }
+
+    private static String path(String className) {
+        return className.replace('.', '/') + ".class";
+    }
+
     @Override
     protected Class<?> loadClass(String name, boolean resolve) throws ClassNotFoundException {
-        byte[] code = files.get(name.replace('.', '/') + ".class");
-        if (code == null) {
+        if (!files.containsKey(path(name))) {
             return super.loadClass(name, resolve);
         }
         synchronized (getClassLoadingLock(name)) {
             Class<?> loaded = findLoadedClass(name);
-            return loaded == null ? defineClass(name, code, 0, code.length) : loaded;
+            if (loaded != null) {
+                return loaded;
+            }
+            byte[] code = code(name);
+            return defineClass(name, code, 0, code.length);
         }
     }
 }

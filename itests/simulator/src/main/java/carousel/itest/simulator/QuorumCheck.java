@@ -1,7 +1,7 @@
 package carousel.itest.simulator;
 
+import carousel.api.internal.totem.Totem;
 import carousel.api.totem.RingId;
-import carousel.api.totem.Totem;
 import carousel.itest.simulator.check.NodeLog;
 import carousel.itest.simulator.check.Stream;
 import carousel.itest.simulator.check.Violation;

@@ -1,9 +1,9 @@
 package carousel.itest.simulator;
 
 import carousel.api.config.ClusterConfiguration;
+import carousel.api.internal.totem.Totem;
 import carousel.api.service.NodeControl;
 import carousel.api.totem.Lease;
-import carousel.api.totem.Totem;
 import carousel.api.totem.Votes;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Method;

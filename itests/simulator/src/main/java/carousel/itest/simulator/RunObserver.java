@@ -1,7 +1,7 @@
 package carousel.itest.simulator;
 
+import carousel.api.internal.totem.ConfigurationChange;
 import carousel.api.quorum.QuorumState;
-import carousel.api.totem.ConfigurationChange;
 
 /** Receives the events that checks and measurements of a whole cluster need. */
 public interface RunObserver {

@@ -20,6 +20,8 @@ final class SimulatedLoop implements EventLoop {
 
     private long clockStepNanos;
     private boolean dead;
+    private long timerWakeUps;
+    private long lastTimerNanos = -1;
 
     SimulatedLoop(VirtualTime time) {
         this(time, new HostClock(time), 0);
@@ -54,6 +56,11 @@ final class SimulatedLoop implements EventLoop {
     /** Reschedules the running timers after a change of the clock's rate. */
     void driftChanged() {
         timers.stream().filter(Timer::isRunning).forEach(Timer::queue);
+    }
+
+    /** Returns the number of moments at which timers have fired. */
+    long timerWakeUps() {
+        return timerWakeUps;
     }
 
     void kill() {
@@ -169,6 +176,8 @@ final class SimulatedLoop implements EventLoop {
                 return;
             }
             running = false;
+            timerWakeUps += time.nowNanos() == lastTimerNanos ? 0 : 1;
+            lastTimerNanos = time.nowNanos();
             task.run();
         }
 

@@ -2,15 +2,15 @@ package carousel.itest.simulator;
 
 import carousel.api.internal.OpenPromises;
 import carousel.api.internal.PromiseStore;
+import carousel.api.internal.totem.ConfigurationChange;
+import carousel.api.internal.totem.MessageGroup;
+import carousel.api.internal.totem.Totem;
+import carousel.api.internal.totem.TotemFactory;
+import carousel.api.internal.totem.TotemListener;
 import carousel.api.quorum.QuorumState;
-import carousel.api.totem.ConfigurationChange;
 import carousel.api.totem.Lease;
-import carousel.api.totem.MessageGroup;
 import carousel.api.totem.RingId;
 import carousel.api.totem.RingStatus;
-import carousel.api.totem.Totem;
-import carousel.api.totem.TotemFactory;
-import carousel.api.totem.TotemListener;
 import carousel.api.totem.TotemSettings;
 import carousel.itest.simulator.check.Checker;
 import carousel.itest.simulator.check.NodeLog;
@@ -243,6 +243,11 @@ public final class SimulatedNode implements TotemListener {
     /** Leaves received packets unread for that time, while timers keep running. */
     public void backlogMillis(long millis) {
         loop.backlogUntil(time.nowNanos() + millis * 1_000_000);
+    }
+
+    /** Returns how often timers have woken this node since it started. */
+    public long timerWakeUps() {
+        return loop.timerWakeUps();
     }
 
     /** Returns whether the node is paused or does not read its packets. */

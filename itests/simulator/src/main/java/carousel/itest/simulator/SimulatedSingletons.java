@@ -2,7 +2,7 @@ package carousel.itest.simulator;
 
 import carousel.itest.simulator.check.NodeLog;
 import carousel.itest.simulator.check.Violation;
-import carousel.service.sam.internal.lease.InstanceLease;
+import carousel.service.sam.internal.singleton.lease.InstanceLease;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

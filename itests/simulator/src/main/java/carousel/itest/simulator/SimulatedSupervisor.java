@@ -1,20 +1,21 @@
 package carousel.itest.simulator;
 
 import carousel.api.cpg.Cpg;
+import carousel.api.internal.NodeNames;
+import carousel.api.internal.maintenance.MaintenanceState;
 import carousel.api.loop.LoopTimer;
-import carousel.api.maintenance.MaintenanceState;
 import carousel.api.sam.SingletonStatus;
 import carousel.api.totem.Lease;
-import carousel.service.sam.internal.lease.InstanceLease;
-import carousel.service.sam.internal.lease.NodeLease;
-import carousel.service.sam.internal.lease.Permit;
-import carousel.service.sam.internal.singleton.Availability;
-import carousel.service.sam.internal.singleton.LocalState;
-import carousel.service.sam.internal.singleton.MaintenanceModes;
-import carousel.service.sam.internal.singleton.MaintenanceReplica;
-import carousel.service.sam.internal.singleton.PlacementService;
-import carousel.service.sam.internal.singleton.PlacementSettings;
-import carousel.service.sam.internal.storage.FencingTokens;
+import carousel.service.sam.internal.singleton.lease.InstanceLease;
+import carousel.service.sam.internal.singleton.lease.NodeLease;
+import carousel.service.sam.internal.singleton.lease.Permit;
+import carousel.service.sam.internal.singleton.placement.Availability;
+import carousel.service.sam.internal.singleton.placement.LocalState;
+import carousel.service.sam.internal.singleton.placement.MaintenanceModes;
+import carousel.service.sam.internal.singleton.placement.MaintenanceReplica;
+import carousel.service.sam.internal.singleton.placement.PlacementService;
+import carousel.service.sam.internal.singleton.placement.PlacementSettings;
+import carousel.service.sam.internal.singleton.token.FencingTokens;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -62,7 +63,7 @@ final class SimulatedSupervisor implements PlacementService.Listener {
                 new AtomicLong(), singletons.storedToken(nodeId), () -> EPOCH_MILLIS + singletons.nowMillis());
         placement = new PlacementService(
                 loop,
-                new PlacementSettings(nodeId, singletons.nodeIds),
+                new PlacementSettings(nodeId, singletons.nodeIds, NodeNames.NONE),
                 node::quorumState,
                 lease,
                 tokens,

@@ -1,6 +1,6 @@
 package carousel.itest.simulator;
 
-import carousel.api.knet.Knet;
+import carousel.api.internal.knet.Knet;
 import carousel.api.loop.EventLoop;
 import carousel.api.transport.TransportEndpoint;
 import carousel.api.transport.TransportLink;
@@ -44,7 +44,7 @@ final class SimulatedTransport implements TransportProvider {
         }
     }
 
-    /** Makes the peers take this node for a daemon. They would otherwise take it for an older Carousel node. */
+    /** Makes the peers take this node for a daemon. They would otherwise take it for a Carousel node. */
     private static void removeCarouselMark(ByteBuffer packet) {
         if (Header.type(packet, 0) == Header.TYPE_PING) {
             packet.putInt(Ping.MARK_OFFSET, 0);

@@ -1,10 +1,10 @@
 package carousel.itest.simulator;
 
+import carousel.api.internal.totem.ConfigurationChange;
+import carousel.api.internal.totem.TotemFactory;
 import carousel.api.loop.EventLoop;
 import carousel.api.quorum.QuorumState;
-import carousel.api.totem.ConfigurationChange;
 import carousel.api.totem.RingState;
-import carousel.api.totem.TotemFactory;
 import carousel.api.totem.TotemSettings;
 import carousel.itest.doubles.ClockOrigins;
 import carousel.itest.simulator.check.Checker;

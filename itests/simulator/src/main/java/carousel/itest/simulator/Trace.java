@@ -1,6 +1,6 @@
 package carousel.itest.simulator;
 
-import carousel.api.totem.ConfigurationChange;
+import carousel.api.internal.totem.ConfigurationChange;
 
 /** Receives all events of a simulation, to write logs and charts. */
 public interface Trace {

@@ -195,17 +195,6 @@ public final class ClusterPlan {
         return this;
     }
 
-    /**
-     * Calls {@link #external(int...)}.
-     *
-     * @deprecated Use {@link #external(int...)}.
-     */
-    @Deprecated
-    @SuppressWarnings("InlineMeSuggester")
-    public ClusterPlan outside(int... ids) {
-        return external(ids);
-    }
-
     /** Uses the bundles of an unpacked distribution. The default is the one named by {@link #DISTRIBUTION_PROPERTY}. */
     public ClusterPlan distribution(Path directory) {
         bundles = NodeBundles.ofDistribution(directory);
@@ -242,17 +231,6 @@ public final class ClusterPlan {
     public ClusterPlan timeout(Duration duration) {
         timeout = duration;
         return this;
-    }
-
-    /**
-     * Calls {@link #timeout(Duration)}.
-     *
-     * @deprecated Use {@link #timeout(Duration)}.
-     */
-    @Deprecated
-    @SuppressWarnings("InlineMeSuggester")
-    public ClusterPlan patience(Duration duration) {
-        return timeout(duration);
     }
 
     /**

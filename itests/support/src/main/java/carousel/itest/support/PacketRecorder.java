@@ -18,14 +18,6 @@ public final class PacketRecorder implements TransportListener {
     /** The link problems that were reported, each in the form {@code event: detail}. */
     public final BlockingQueue<String> problems = new LinkedBlockingQueue<>();
 
-    /**
-     * The same queue as {@link #problems}.
-     *
-     * @deprecated Use {@link #problems}.
-     */
-    @Deprecated
-    public final BlockingQueue<String> news = problems;
-
     /** If set, the listener throws after recording the next packet and clears the flag. Not synchronized. */
     public boolean throwsNext;
 
@@ -52,17 +44,5 @@ public final class PacketRecorder implements TransportListener {
     @Override
     public void portClosed(TransportLink link, String reason) {
         problems.add("refused: " + reason);
-    }
-
-    /**
-     * Calls {@link #portClosed}.
-     *
-     * @deprecated Use {@link #portClosed}.
-     */
-    @Override
-    @Deprecated
-    @SuppressWarnings("InlineMeSuggester")
-    public void refused(TransportLink link, String reason) {
-        portClosed(link, reason);
     }
 }

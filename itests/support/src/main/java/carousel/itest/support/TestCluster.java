@@ -343,17 +343,6 @@ public final class TestCluster implements AutoCloseable {
         faults.restoreLink(node(id).id(), checkLink(link));
     }
 
-    /**
-     * Calls {@link #restoreLink}.
-     *
-     * @deprecated Use {@link #restoreLink}.
-     */
-    @Deprecated
-    @SuppressWarnings("InlineMeSuggester")
-    public void mendLink(int id, int link) {
-        restoreLink(id, link);
-    }
-
     private static int checkLink(int link) {
         if (link < 0 || link >= LoopbackNetwork.MAX_LINKS) {
             throw new IllegalArgumentException(

@@ -169,7 +169,10 @@ class AdministrationIT {
         int logged = node(3).log().length();
         node(3).restart();
         awaitOrders("4 -", "4 -", "4 30");
-        assertContains(node(3).log().substring(logged), "bundle orders 1.0.0 runs");
+        // The node runs its stored version 1 first, unless the peers' catalogue arrives before it starts its bundles.
+        String restarted = node(3).log().substring(logged);
+        assertContains(restarted, "bundle orders 4.0.0");
+        assertFalse(restarted.contains("bundle orders 3.0.0"), restarted);
         awaitPeers(2, 3);
         assertEquals("orders 4.0.0\n  node1: runs\n  node2: runs\n  node3: runs", node(2).shell("deploy"));
     }

@@ -85,8 +85,6 @@ class SignedDeploymentIT {
             Files.delete(home.resolve("deploy/unsigned.jar"));
             assertFalse(node.problems().contains("unsigned.jar"), "the problem has ended");
             ProbeBundle.drop(home.resolve("deploy/unsigned.zip"), "1.0.0", markerFile);
-            Await.until("it is ignored", () -> node.log().contains("unsigned.zip is ignored"));
-            Files.delete(home.resolve("deploy/unsigned.zip"));
             Path signed = directory.resolve("signed.jar");
             ProbeBundle.drop(signed, "1.0.1", markerFile);
             run("jarsigner", "-keystore", keys.toString(), "-storepass", PASSWORD, signed.toString(), "me");
@@ -99,6 +97,7 @@ class SignedDeploymentIT {
             Await.until(
                     "it is in the log",
                     () -> node.log().contains("bundle " + ProbeBundle.NAME + " 1.0.1 was deployed from file:"));
+            assertFalse(node.log().contains("unsigned.zip"), "a scan has seen it by now, and must ignore it");
             String providers = node.shell("carousel:providers");
             assertTrue(
                     providers.contains("Deployed at run time:") && providers.contains("deploy/signed.jar"), providers);

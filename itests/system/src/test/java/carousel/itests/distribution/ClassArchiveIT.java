@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import carousel.itests.fixture.Await;
+import carousel.itests.fixture.NodeMemory;
 import carousel.itests.fixture.NodeProcess;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -92,6 +93,10 @@ class ClassArchiveIT {
                 .contains("carousel/totem/internal/token/TokenPassing"));
     }
 
+    private static boolean listsGson(NodeProcess node, String listing) throws Exception {
+        return NodeMemory.request(node.pid(), listing).contains("com.google.gson.");
+    }
+
     /** The caches that a node used at startup. */
     private record UsedCaches(boolean classArchive, boolean bundleCache) {}
 
@@ -104,6 +109,11 @@ class ClassArchiveIT {
             assertTrue(node.shell("lb").contains("Active"), "bundles are there");
             boolean isCopied = isCopied(node);
             Await.until("all bundles are up", () -> node.log().contains("framework up"));
+            // The JVM loads all classes of its archive in advance. There, only Gson's objects show that it has run.
+            String listing = isMapped ? "GC.class_histogram" : "VM.class_hierarchy";
+            assertFalse(listsGson(node, listing), "a start must not use Gson");
+            assertTrue(node.shell("ring --json").contains("\"node_id\": "), node::log);
+            assertTrue(listsGson(node, listing));
             node.process().destroy();
             assertEquals(0, node.awaitExit(), node::log);
             assertFalse(node.log().contains("[warning]"), node::log);

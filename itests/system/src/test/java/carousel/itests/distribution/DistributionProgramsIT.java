@@ -149,7 +149,7 @@ class DistributionProgramsIT {
         assertTrue(version.output().startsWith("Carousel "), version::output);
         ProgramRun wrong = program("-Z");
         assertEquals(1, wrong.status());
-        assertEquals("carousel-node: unknown option \"-Z\" (see \"carousel-node --help\")\n", wrong.errors());
+        assertEquals("carousel-node: invalid option -- 'Z' (see \"carousel-node --help\")\n", wrong.errors());
     }
 
     private ProgramRun program(String... arguments) throws Exception {
@@ -188,10 +188,9 @@ class DistributionProgramsIT {
         ProgramRun status = ProgramRun.of(directory, List.of(program, "status", state));
         assertEquals(0, status.status(), status::toString);
         assertTrue(status.output().contains("OPERATIONAL"), status::toString);
-        ProgramRun named = ProgramRun.of(directory, List.of(program, "status", state, "default", "--json"));
-        assertEquals(0, named.status(), named::toString);
-        assertTrue(named.output().startsWith("{"), named::toString);
-        assertTrue(named.errors().contains("ignores the argument \"default\""), named::toString);
+        ProgramRun json = ProgramRun.of(directory, List.of(program, "status", state, "--json"));
+        assertEquals(0, json.status(), json::toString);
+        assertTrue(json.output().startsWith("{"), json::toString);
         ProgramRun votes = ProgramRun.of(directory, List.of(program, "quorumtool", state, "-s"));
         assertTrue(votes.output().contains("Quorate:          Yes"), votes::toString);
         ProgramRun absent = ProgramRun.of(directory, List.of(program, "ring", "--state", directory.toString()));

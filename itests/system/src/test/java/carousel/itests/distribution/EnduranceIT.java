@@ -34,7 +34,7 @@ class EnduranceIT {
         Path archive = Packages.buildFull("1.0.0", directory.resolve("carousel.deb"));
         ProgramRun run = ProgramRun.of(
                 SCRIPTS,
-                List.of("./run", archive.toString(), "../target/endurance", "--minutes", "6", "--plant-leak"),
+                List.of("./run", archive.toString(), "../system/target/endurance", "--minutes", "6", "--plant-leak"),
                 TIMEOUT_SECONDS);
         System.out.print(run.output());
         assumeTrue(run.status() != CANNOT_BOOT, () -> "skipped: no container can boot here: " + run.errors());

@@ -26,7 +26,6 @@ import org.junit.jupiter.api.io.TempDir;
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class KarafIT {
     private static final String FURTHER_FEATURES = "carousel-ipc carousel-metrics carousel-compression";
-    private static final String UNSTORED_PROMISES = "system:property carousel.unstored.promises";
 
     @TempDir
     static Path directory;
@@ -70,7 +69,6 @@ class KarafIT {
         awaitMembers(1);
         assertContains("The event loop runs on epoll", karaf.log());
         assertTrue(Files.exists(karaf.file("data/carousel/ringid_1")));
-        assertEquals("false", karaf.shell(UNSTORED_PROMISES));
         assertEquals(
                 "",
                 karaf.program("find", karaf.file("data/carousel").toString(), "-type", "s"),
@@ -153,7 +151,6 @@ class KarafIT {
         });
         assertEquals("", karaf.shell("feature:install -r " + FURTHER_FEATURES));
         awaitToolsAndMetrics();
-        assertEquals("true", karaf.shell(UNSTORED_PROMISES), "an upgrade takes the same steps");
     }
 
     @Test

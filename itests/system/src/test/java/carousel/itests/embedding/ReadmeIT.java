@@ -62,8 +62,8 @@ class ReadmeIT {
     @Test
     void numbersInvoicesOnAllMachinesAndAcrossARestart() throws Exception {
         assumeTrue("root".equals(System.getProperty("user.name")), "skipped: a network namespace needs root");
-        Matcher example =
-                Pattern.compile("```java\n(.*?)```", Pattern.DOTALL).matcher(Files.readString(Path.of("../README.md")));
+        Matcher example = Pattern.compile("```java\n(.*?)```", Pattern.DOTALL)
+                .matcher(Files.readString(Path.of("../../README.md")));
         assertTrue(example.find());
         Files.writeString(directory.resolve("Readme.java"), """
             import carousel.blocks.*;

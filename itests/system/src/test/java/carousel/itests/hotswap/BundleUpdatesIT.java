@@ -217,9 +217,7 @@ class BundleUpdatesIT {
     private Map<String, Integer> leakedPackages(Map<String, Integer> before) throws IOException, InterruptedException {
         Map<String, Integer> leaked = new TreeMap<>();
         loadedVersions().forEach((name, count) -> {
-            // Many bundles have their own copy of shared code, so a leak shows in another package of the bundle too.
-            boolean isCopied = name.startsWith("carousel.") && !name.matches(".*\\.(internal|api)\\..*");
-            if (!isCopied && count > before.getOrDefault(name, 1) + MAX_ADDED_VERSIONS) {
+            if (count > before.getOrDefault(name, 1) + MAX_ADDED_VERSIONS) {
                 leaked.merge(name.substring(0, name.lastIndexOf('.')), count, Math::max);
             }
         });

@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import carousel.itests.fixture.Await;
 import carousel.itests.fixture.NodeProcess;
-import carousel.itests.fixture.ProgramRun;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -13,12 +12,11 @@ import java.util.List;
 import java.util.jar.JarEntry;
 import java.util.jar.JarOutputStream;
 import java.util.jar.Manifest;
-import java.util.stream.Stream;
 import javax.tools.ToolProvider;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Custom services can use the ids that built-in services once had, and a configured conflict is reported. */
+/** Custom services can use the ids of the built-in local services, but not the id of another custom service. */
 class ServiceIdIT {
     private static final Path FULL = Path.of(System.getProperty("full.dir"));
     private static final List<Integer> IDS = List.of(8, 33, 34);
@@ -43,7 +41,6 @@ class ServiceIdIT {
             import org.osgi.framework.*;
 
             public class Own implements BundleActivator, ClusterService {
-                static final long WIDE_CONSTANT = 1L << 40;
                 public void start(BundleContext context) { context.registerService(ClusterService.class, this, null); }
                 public void stop(BundleContext context) {}
                 public int id() { return ID; }
@@ -80,23 +77,6 @@ class ServiceIdIT {
             jar.putNextEntry(new JarEntry("own/Own.class"));
             Files.copy(directory.resolve("Own.class"), jar);
         }
-    }
-
-    private List<String> conflictsOfCheck(Path configuration, Path deploy) throws Exception {
-        String check = FULL.resolve("bin/carousel-check").toString();
-        ProgramRun run = ProgramRun.of(
-                directory, List.of(check, "--node", "one", "--deploy", deploy.toString(), configuration.toString()));
-        assertEquals(0, run.status(), run::toString);
-        return conflicts(run.errors().lines());
-    }
-
-    private static List<String> conflicts(Stream<String> lines) {
-        return lines.filter(line -> line.contains("Service id conflict")).toList();
-    }
-
-    private static void assertNamesMaglevOnly(List<String> conflicts) {
-        assertEquals(1, conflicts.size(), conflicts::toString);
-        assertTrue(conflicts.get(0).matches(".*own33.* uses the id 33.* service maglev.*"), conflicts::toString);
     }
 
     private NodeProcess start(Path configuration, Path deploy) throws Exception {
@@ -161,15 +141,6 @@ class ServiceIdIT {
                 }
             });
             node.awaitMembers(1);
-            assertEquals(List.of(), conflicts(node.log().lines()));
-            assertEquals(List.of(), conflictsOfCheck(configuration, deploy));
-
-            Files.writeString(configuration, CONFIGURATION + "maglev {\npool {\nweb {\nbackends: 10.77.0.1\n}\n}\n}\n");
-            assertNamesMaglevOnly(conflictsOfCheck(configuration, deploy));
-            node.shell("cfgtool -R");
-            Await.untilAsserted(
-                    "the log names the conflict",
-                    () -> assertNamesMaglevOnly(conflicts(node.log().lines())));
         } finally {
             node.close();
         }

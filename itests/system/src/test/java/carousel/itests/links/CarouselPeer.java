@@ -2,9 +2,9 @@ package carousel.itests.links;
 
 import carousel.api.compression.CompressionProvider;
 import carousel.api.crypto.CryptoProvider;
-import carousel.api.knet.Knet;
-import carousel.api.knet.KnetFactory;
-import carousel.api.knet.KnetListener;
+import carousel.api.internal.knet.Knet;
+import carousel.api.internal.knet.KnetFactory;
+import carousel.api.internal.knet.KnetListener;
 import carousel.api.knet.KnetSettings;
 import carousel.api.knet.KnetStatistics;
 import carousel.api.knet.LinkStatus;

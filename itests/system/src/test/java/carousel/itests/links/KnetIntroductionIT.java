@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
  * loopback addresses.
  */
 class KnetIntroductionIT {
-    private static final Path EXAMPLE = Path.of("../bundles/config/src/test/resources/knet-introduction.conf");
+    private static final Path EXAMPLE = Path.of("../../bundles/config/src/test/resources/knet-introduction.conf");
     private static final Path DISTRIBUTION = Path.of(System.getProperty("standard.dir"));
 
     /** Matches a link's peer name, number, transport, ports, state, activity and priority. */

@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import carousel.api.knet.AccessRule;
+import carousel.api.internal.knet.AccessRule;
 import carousel.api.knet.DropReason;
 import carousel.api.knet.LinkPolicy;
 import carousel.itests.fixture.Await;

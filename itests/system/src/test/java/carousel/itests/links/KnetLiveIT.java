@@ -2,7 +2,7 @@ package carousel.itests.links;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import carousel.api.knet.ConnectivitySettings;
+import carousel.api.internal.knet.ConnectivitySettings;
 import carousel.api.knet.PeerKind;
 import carousel.api.knet.PeerReport;
 import carousel.itests.fixture.Await;

@@ -4,9 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import carousel.api.crypto.CryptoProvider;
 import carousel.api.crypto.CryptoSettings;
+import carousel.api.internal.knet.LinkSettings;
 import carousel.api.knet.KnetSettings;
 import carousel.api.knet.LinkPolicy;
-import carousel.api.knet.LinkSettings;
 import carousel.api.loop.EventLoop;
 import carousel.itests.fixture.Await;
 import java.io.IOException;

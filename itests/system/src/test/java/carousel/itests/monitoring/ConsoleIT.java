@@ -140,7 +140,7 @@ class ConsoleIT {
     @Test
     @Order(1)
     void escapesNamesAndIgnoresForeignGroupMembers() throws Exception {
-        ring.node(3).shell("cpg join carousel.console; cpg send carousel.console Rubbish that is long enough");
+        ring.node(3).shell("cpg join carousel.consoles; cpg send carousel.consoles Rubbish that is long enough");
         ring.node(3).shell("cpg join '<img src=x>'");
         page.press("groups");
         page.awaitText("<img src=x> 1 node3 \u00b7 carousel");

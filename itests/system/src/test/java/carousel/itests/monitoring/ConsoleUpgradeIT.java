@@ -1,6 +1,5 @@
 package carousel.itests.monitoring;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import carousel.itests.fixture.Await;
@@ -18,7 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Soak.Upgrades
 class ConsoleUpgradeIT {
     @Test
-    void bothReleasesShowAndControlEachOther(@TempDir Path directory) throws Exception {
+    void eachReleaseShowsTheOtherLikeADaemon(@TempDir Path directory) throws Exception {
         Optional<String> missing = NamespaceRing.missing(0).or(Browser::missing);
         assumeTrue(missing.isEmpty(), () -> "skipped: " + missing.orElse(""));
         Path earlier = directory.resolve("earlier");
@@ -33,23 +32,12 @@ class ConsoleUpgradeIT {
             try (Browser page = new Browser(ring.node(1), directory)) {
                 logIn(page, ring.node(1));
                 page.press("node2");
-                page.awaitText("Version " + EarlierDistribution.PREVIOUS.version());
-                page.awaitText("Uptime"); // This arrives later, and moves the buttons.
-                page.press("debug");
-                page.press("Confirm");
-                page.awaitText("Done: ");
-                assertEquals("logging.debug (str) = on", old.shell("cmapctl -g logging.debug"));
-                page.press("timeline");
-                page.awaitText("through node1 node2");
+                page.awaitText("No data from node2: The node runs Corosync");
             }
             try (Browser page = new Browser(old, directory)) {
                 logIn(page, old);
-                page.press("timeline");
-                page.awaitText("formed; left: node2");
-                page.press("overview");
-                page.press("Stop node1");
-                page.press("Confirm");
-                assertEquals(0, ring.node(1).awaitExit());
+                page.press("node1");
+                page.awaitText("No data from node1: The node runs Corosync");
             }
         } finally {
             if (old != null) {

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Scrapes a node of the distribution {@code full}. */
 class MetricsIT {
-    private static final Pattern SERVED = Pattern.compile("Metrics are served at (http://[^ ]+/metrics)");
+    private static final Pattern SERVED = Pattern.compile("Metrics are served at (http://[^ ]+)");
     private static final String PROTOBUF_OR_TEXT =
             "application/vnd.google.protobuf;proto=io.prometheus.client.MetricFamily;encoding=delimited,text/plain;q=0.5";
 
@@ -45,7 +45,7 @@ class MetricsIT {
         Matcher served = SERVED.matcher(node.log());
         String address = "";
         while (served.find()) {
-            address = served.group(1);
+            address = served.group(1) + "/metrics";
         }
         return address;
     }

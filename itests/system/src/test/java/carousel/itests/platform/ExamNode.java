@@ -4,8 +4,8 @@ import static org.junit.Assert.assertEquals;
 
 import carousel.api.cfg.Cfg;
 import carousel.api.cfg.ReloadResult;
-import carousel.api.diagnosis.ClusterHealth;
-import carousel.api.diagnosis.Problem;
+import carousel.api.internal.NodeSnapshot;
+import carousel.api.internal.diagnosis.Problem;
 import carousel.api.node.Node;
 import carousel.api.node.NodeStatus;
 import carousel.itest.support.CarouselOptions;
@@ -68,7 +68,7 @@ final class ExamNode {
     List<Problem> problems() throws Exception {
         return Await.result(
                         "the node reports its health",
-                        service(ClusterHealth.class).report())
+                        service(NodeSnapshot.Source.class).take())
                 .problems();
     }
 

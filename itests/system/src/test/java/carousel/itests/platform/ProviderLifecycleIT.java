@@ -7,10 +7,10 @@ import static org.junit.Assert.assertTrue;
 
 import carousel.api.compression.CompressionProvider;
 import carousel.api.crypto.CryptoProvider;
+import carousel.api.internal.providers.ProviderStatus;
+import carousel.api.internal.providers.ProviderUse;
 import carousel.api.knet.KnetStatistics;
 import carousel.api.knet.LinkStatus;
-import carousel.api.providers.ProviderStatus;
-import carousel.api.providers.ProviderUse;
 import carousel.api.totem.RingId;
 import carousel.api.transport.TransportProvider;
 import carousel.itests.fixture.Await;

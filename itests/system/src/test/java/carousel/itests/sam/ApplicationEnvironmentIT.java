@@ -31,7 +31,7 @@ class ApplicationEnvironmentIT {
                 	application {
                 		name: app
                 		command: sh -c 'echo "$0 in $(pwd -P)"; env; echo done' m\u00fcller
-                		folder: %s/b\u00fcro
+                		working_dir: %s/b\u00fcro
                 		recovery: quit
                 		environment {
                 			GREETING: gr\u00fcn

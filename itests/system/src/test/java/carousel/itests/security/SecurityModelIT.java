@@ -43,7 +43,7 @@ import org.junit.jupiter.api.io.TempDir;
 class SecurityModelIT {
     private static final String BALANCERS = "maglev";
     private static final String PARENTS = "carousel/satellites";
-    private static final String CONSOLES = "carousel.console";
+    private static final String CONSOLES = "carousel.consoles";
     private static final String SUPERVISORS = "carousel.sam";
     private static final String STOP_NODE = "{\"kind\": \"STOP_NODE\", \"node\": 2, \"subject\": \"\"}";
     private static final String STOP_ORDER = "{\"act\": " + STOP_NODE + ", \"forecast\": {\"title\": \"\"}}";
@@ -327,12 +327,12 @@ class SecurityModelIT {
         assertTrue(response.startsWith("HTTP/1.1 403"), response);
     }
 
-    /** Sends a call to the node's console, which answers every call that it accepts, if only with a refusal. */
-    private static void assertConsoleIgnores(Actor actor, char kind, String json) throws Exception {
+    /** Requests the public key of the node's console. Every call begins so, and the console answers every peer. */
+    private static void assertConsoleIgnores(Actor actor) throws Exception {
         // Only a daemon's client would see the answer.
         try (RawMember witness = cluster.join(RING_MEMBER, CONSOLES);
                 RawMember member = cluster.join(actor, CONSOLES)) {
-            member.send(message((byte) kind, TrustCluster.NODE, 1L, json.getBytes(UTF_8)));
+            member.send(peerRequest((byte) 0));
             changeBalancerLocally();
             witness.send(message("end"));
             assertEquals(2, witness.received().size(), "the call and the end, but no answer");
@@ -344,8 +344,7 @@ class SecurityModelIT {
             assertForbidden("/api/forecast", STOP_NODE);
             assertForbidden("/api/act", STOP_ORDER.replace("STOP_NODE", "STOP_BUNDLE"));
         } else {
-            assertConsoleIgnores(actor, 'P', "{\"confirmed\": " + STOP_ORDER + ", \"who\": \"intruder\"}");
-            assertEquals(0, count("intruder"));
+            assertConsoleIgnores(actor);
         }
     }
 
@@ -354,15 +353,20 @@ class SecurityModelIT {
             assertTrue(cluster.postAsViewer("/api/details", "2").startsWith("HTTP/1.1 200"), "a viewer may look");
             assertForbidden("/api/incident", "{}");
         } else {
-            assertConsoleIgnores(actor, 'E', "-1");
+            assertConsoleIgnores(actor);
         }
+    }
+
+    /** Returns an unencrypted request to the node's service. */
+    private static byte[] peerRequest(Object... fields) {
+        byte[] receivers = message(TrustCluster.NODE, (int) cluster.node().pid() + (1 << 30));
+        byte[] request = message(3, receivers.length, receivers, message(fields));
+        return message(1L, 1L, request.length, request);
     }
 
     private static void administer(Actor actor) throws Exception {
         try (RawMember member = cluster.join(actor, "carousel.administration")) {
-            byte[] receivers = message(TrustCluster.NODE, (int) cluster.node().pid() + (1 << 30));
-            byte[] run = message(3, receivers.length, receivers, "run", 1L, "cmapctl -s test.administered u8 1", 10);
-            member.send(message(1L, 1L, run.length, run));
+            member.send(peerRequest("run", 1L, "cmapctl -s test.administered u8 1", 10));
             shell("on " + TrustCluster.NODE + " 'cmapctl -s test.allowed u8 1'");
         }
         assertEquals("test.allowed (u8) = 1", shell("cmapctl test."));

@@ -13,16 +13,20 @@ import carousel.itests.fixture.OrdersBundle;
 import carousel.itests.fixture.ProgramRun;
 import carousel.itests.fixture.Soak;
 import java.io.IOException;
-import java.net.URISyntaxException;
+import java.io.Reader;
+import java.io.Writer;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Properties;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.regex.Matcher;
@@ -33,19 +37,22 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Follows docs/operating/upgrading.md with a managed, encrypted cluster that an earlier release has created. The nodes
  * have a history of changes, a backup, a cluster-wide bundle and setting, applications, maintenance modes, changed
  * backends, and locks, maps and transactions in data directories. From 0.5.0, they also have an entry that expires.
- * The previous release also has satellites.
+ * The previous release runs, with satellites. Of older releases, only samples of the stored files remain.
  */
 @Soak.Upgrades
 class ManagedUpgradeIT {
     private static final List<Integer> ALL = List.of(1, 2, 3);
 
-    /** Real-time scheduling would starve concurrent tests, and a loaded machine needs a longer token timeout. */
+    /** The working directory of any process. The stored state contains absolute paths, and a sample is used elsewhere. */
+    private static final Path WORKING_DIRECTORY = Path.of("/proc/self/cwd");
+
+    private static final Duration LASTING = Duration.ofDays(50 * 365);
     private static final String SINGLETON = """
             exec 9>> single.lock
             flock -n 9 || echo two instances >> tokens
@@ -60,7 +67,10 @@ class ManagedUpgradeIT {
     private final Map<Integer, Long> lockTokens = new TreeMap<>();
     private RollingCluster cluster;
     private RollingSatellites satellites;
-    private EarlierDistribution distribution;
+    private EarlierDistribution distribution = EarlierDistribution.PREVIOUS;
+    /** The name by which the nodes know {@link #directory}. */
+    private Path root = WORKING_DIRECTORY;
+
     private List<String> joinCommands = List.of();
     private byte[] clusterKey = {};
     private String hashKey = "";
@@ -85,17 +95,21 @@ class ManagedUpgradeIT {
 
     @Test
     void keepsAllStateThroughAnUpgradeAndARollback() throws Exception {
-        distribution = EarlierDistribution.PREVIOUS;
-        startRelease();
+        root = directory;
+        Path release = unpackRelease();
+        cluster.start((id, home) -> setUp(release, id, home));
         satellites.start(configuration(1));
         createState();
         assertState();
 
         Path blocks = currentBlocks();
         for (int id : ALL) {
-            checkWithNewRelease(id);
+            checkWithNewRelease(id, cluster.node(id).home());
             satellites.replaceParent(id, () -> cluster.upgrade(id, home -> installBlocks(blocks, home)));
             assertReturned(id, false);
+            if (id == 1) {
+                assertReportsCrossReleases();
+            }
         }
         satellites.upgradeOne();
 
@@ -116,23 +130,43 @@ class ManagedUpgradeIT {
         restoreBackupOfRelease();
     }
 
-    @ParameterizedTest
-    @MethodSource("carousel.itests.fixture.EarlierDistribution#beforePrevious")
-    void continuesFromTheStoredStateOfAnOlderRelease(EarlierDistribution release) throws Exception {
-        distribution = release;
-        startRelease();
+    /** Stores the state that the previous release leaves behind, for {@link StoredClusterSample}. */
+    void writeSample(String target) throws Exception {
+        Path release = unpackRelease();
+        cluster.startIdle((id, home) -> setUp(release, id, home));
         createState();
         assertState();
         assertRingSequenceRose(1);
-
         stopAll();
-        for (int id : ALL) {
-            checkWithNewRelease(id);
-            Path home = cluster.node(id).home();
-            NodeProcess.unpack(Path.of(System.getProperty("full.archive")), home);
-            installBlocks(currentBlocks(), home);
+
+        Properties facts = new Properties();
+        facts.setProperty("hash-key", hashKey);
+        facts.setProperty("history", historyOfRelease);
+        facts.setProperty("ring-sequence", Long.toString(ringSequence));
+        lockTokens.forEach((id, token) -> facts.setProperty("lock" + id, token.toString()));
+        try (Writer file = Files.newBufferedWriter(directory.resolve("facts.properties"))) {
+            facts.store(file, null);
         }
-        restartFromDisk(ALL);
+        Path sample = Path.of(target, "cluster-of-" + distribution.version() + ".tar.gz");
+        run(List.of("sh", "-c", """
+                tar czf "$0" --exclude=cache --exclude=tmp --exclude='*.log*' --exclude='*carousel.blocks*' \\
+                    etc? node?/state backup backed-up.* tokens facts.properties""", sample.toString()));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"0.4.0", "0.5.0", "0.6.0", "0.7.0"})
+    void continuesFromTheStoredStateOfAnOlderRelease(String version) throws Exception {
+        distribution = new EarlierDistribution(version);
+        unpackSample();
+        singletonStarts = fencingTokens().size() + 1;
+        cluster.startIdle((id, home) -> {
+            addUsersFiles(home, currentBlocks());
+            checkWithNewRelease(id, home);
+            NodeProcess node = startNode(Path.of(System.getProperty("full.dir")), id, home);
+            assertStoredSettings(id, node);
+            return node;
+        });
+        assertRestored(ALL);
         for (int id : ALL) {
             assertVersion(id, false);
         }
@@ -145,12 +179,32 @@ class ManagedUpgradeIT {
         restoreBackupOfRelease();
     }
 
-    private static Path currentBlocks() throws URISyntaxException {
-        return Path.of(Coordinator.class
+    private void unpackSample() throws Exception {
+        Path sample = Path.of(getClass()
+                .getResource("/cluster-of-" + distribution.version() + ".tar.gz")
+                .toURI());
+        run(List.of("tar", "xzf", sample.toString(), "--no-same-owner"));
+        Properties facts = new Properties();
+        try (Reader file = Files.newBufferedReader(directory.resolve("facts.properties"))) {
+            facts.load(file);
+        }
+        hashKey = facts.getProperty("hash-key");
+        historyOfRelease = facts.getProperty("history");
+        ringSequence = Long.parseLong(facts.getProperty("ring-sequence"));
+        ALL.forEach(id -> lockTokens.put(id, Long.valueOf(facts.getProperty("lock" + id))));
+        clusterKey = Files.readAllBytes(directory.resolve("backed-up.key"));
+        entries.set(ALL.size());
+        ordersVersion = 1;
+        limit = 1;
+        owner = -1; // Any node, but the singleton must start only once.
+    }
+
+    private static Path currentBlocks() {
+        return Path.of(URI.create(Coordinator.class
                 .getProtectionDomain()
                 .getCodeSource()
                 .getLocation()
-                .toURI());
+                .toString()));
     }
 
     private Path releasedBlocks() {
@@ -169,16 +223,30 @@ class ManagedUpgradeIT {
         return !distribution.version().equals("0.4.0");
     }
 
-    private void startRelease() throws Exception {
+    private Path unpackRelease() throws Exception {
         Path release = directory.resolve("release");
         distribution.unpack(release);
-        Path key = Files.writeString(release.resolve("etc/administration.key"), "a key for this test\n".repeat(16));
+        addUsersFiles(release, releasedBlocks());
+        return release;
+    }
+
+    private void addUsersFiles(Path home, Path blocks) throws IOException {
+        Path etc = Files.createDirectories(home.resolve("etc"));
+        Path key = Files.writeString(etc.resolve("administration.key"), "a key for this test\n".repeat(16));
         Files.setPosixFilePermissions(key, PosixFilePermissions.fromString("r--------"));
-        Files.writeString(release.resolve("etc/carousel.administration.cfg"), "key=administration.key\n");
-        installBlocks(releasedBlocks(), release);
-        LedgerBundle.write(release.resolve("deploy/ledger.jar"));
+        Files.writeString(etc.resolve("carousel.administration.cfg"), "key=administration.key\n");
+        LedgerBundle.write(Files.createDirectories(home.resolve("deploy")).resolve("ledger.jar"));
+        installBlocks(blocks, home);
         Files.writeString(directory.resolve("single.sh"), SINGLETON);
-        cluster.start((id, home) -> setUp(release, id, home));
+    }
+
+    private NodeProcess startNode(Path from, int id, Path home) throws IOException, InterruptedException {
+        List<String> inDirectory = List.of("env", "-C", directory.toString());
+        return new NodeProcess(from, home, inDirectory, "-c", configurationForNode(id), "--node", "node" + id);
+    }
+
+    private String configurationForNode(int id) {
+        return root.resolve(directory.relativize(configuration(id))).toString();
     }
 
     /** Runs init or join of the release, and starts the node. */
@@ -187,7 +255,7 @@ class ManagedUpgradeIT {
         List<String> command =
                 new ArrayList<>(List.of(release.resolve("bin/carousel").toString(), "cluster"));
         command.addAll(List.of((id == 1 ? "init" : joinCommands.get(id - 2)).split(" ", 0)));
-        command.addAll(List.of("-c", file.toString(), "--name", "node" + id, "--address", "127.0.0." + id));
+        command.addAll(List.of("-c", configurationForNode(id), "--name", "node" + id, "--address", "127.0.0." + id));
         String output = run(command);
         if (id == 1) {
             joinCommands = Pattern.compile("join \\S+ CRSL1-\\S+")
@@ -195,6 +263,7 @@ class ManagedUpgradeIT {
                     .results()
                     .map(match -> match.group())
                     .toList();
+            // Real-time scheduling would starve concurrent tests, and a loaded machine needs a longer token timeout.
             Files.writeString(file, Files.readString(file).replace("totem {", """
             system {
                 sched_rr: no
@@ -230,9 +299,9 @@ class ManagedUpgradeIT {
                 }
             }
             totem {
-                token: 5000""".formatted(directory)));
+                token: 5000""".formatted(root)));
         }
-        NodeProcess node = new NodeProcess(release, home, List.of(), "-c", file.toString(), "--node", "node" + id);
+        NodeProcess node = startNode(release, id, home);
         if (id == 1) {
             node.shell("cluster apply " + file);
         } else {
@@ -269,7 +338,7 @@ class ManagedUpgradeIT {
             entries.incrementAndGet();
         }
         if (hasExpiry()) {
-            first.shell("ledger:remember lasting 86400");
+            first.shell("ledger:remember lasting " + LASTING.toSeconds());
         }
         Await.until("each data directory has a snapshot", () -> {
             first.shell("ledger:pad");
@@ -287,15 +356,14 @@ class ManagedUpgradeIT {
         Files.copy(jar, home.resolve("deploy/carousel.blocks.jar"), StandardCopyOption.REPLACE_EXISTING);
     }
 
-    private void checkWithNewRelease(int id) throws IOException, InterruptedException {
-        NodeProcess node = cluster.node(id);
+    private void checkWithNewRelease(int id, Path home) throws IOException, InterruptedException {
         run(List.of(
                 Path.of(System.getProperty("full.dir"), "bin/carousel").toString(),
                 "check",
                 "--etc",
-                node.home().resolve("etc").toString(),
+                home.resolve("etc").toString(),
                 "--deploy",
-                node.deploy().toString(),
+                home.resolve("deploy").toString(),
                 "--node",
                 "node" + id,
                 configuration(id).toString()));
@@ -324,6 +392,13 @@ class ManagedUpgradeIT {
         }
     }
 
+    /** Each node names the releases of all nodes, which it learns only from their reports. */
+    private void assertReportsCrossReleases() throws InterruptedException {
+        for (int id : ALL) {
+            awaitMatch(id, "cluster status", "(different releases): \\S+ on node2, node3; \\S+ on node1\\.");
+        }
+    }
+
     private void assertState() throws Exception {
         for (int id : ALL) {
             NodeProcess node = cluster.node(id);
@@ -344,7 +419,10 @@ class ManagedUpgradeIT {
     }
 
     private void assertStoredSettings(int id) throws InterruptedException {
-        NodeProcess node = cluster.node(id);
+        assertStoredSettings(id, cluster.node(id));
+    }
+
+    private void assertStoredSettings(int id, NodeProcess node) throws InterruptedException {
         Await.untilAsserted("node " + id + " has its keys, bundle and setting", () -> {
             assertArrayEquals(clusterKey, Files.readAllBytes(key(id)));
             assertEquals(hashKey, node.shell("cmapctl -q -g maglev.hash_key"));
@@ -407,6 +485,10 @@ class ManagedUpgradeIT {
             cluster.node(id).restart();
             assertStoredSettings(id);
         }
+        assertRestored(majority);
+    }
+
+    private void assertRestored(List<Integer> majority) throws Exception {
         openLedgers(majority);
         assertRingSequenceRose(1);
         for (int id : majority) {
@@ -451,7 +533,9 @@ class ManagedUpgradeIT {
 
     private void deployOrders(int id) throws IOException {
         ordersVersion++;
-        Path jar = OrdersBundle.write(directory.resolve("orders.jar"), ordersVersion + ".0.0", Map.of());
+        // Any header leaves out the bundle's ballast, which would make a sample large.
+        Map<String, String> headers = root.equals(directory) ? Map.of() : Map.of("Bundle-Name", "Orders");
+        Path jar = OrdersBundle.write(directory.resolve("orders.jar"), ordersVersion + ".0.0", headers);
         cluster.node(id).shell("deploy " + jar);
     }
 

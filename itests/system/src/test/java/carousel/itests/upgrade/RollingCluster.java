@@ -59,11 +59,16 @@ final class RollingCluster {
         return Stream.of(1, 2, 3).filter(other -> other != id).toList();
     }
 
-    void start(Launcher launcher) throws IOException, InterruptedException {
+    void startIdle(Launcher launcher) throws IOException, InterruptedException {
         for (int id = 1; id <= 3; id++) {
             nodes.put(id, launcher.launch(id, home(id)));
         }
         awaitAllMembers();
+    }
+
+    /** Starts the nodes, and joins each to the group that carries the load. */
+    void start(Launcher launcher) throws IOException, InterruptedException {
+        startIdle(launcher);
         for (int id = 1; id <= 3; id++) {
             LoadBundle.deploy(nodes.get(id));
             join(id);

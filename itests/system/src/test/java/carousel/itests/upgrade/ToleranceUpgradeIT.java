@@ -11,7 +11,6 @@ import carousel.itests.fixture.NodeProcess;
 import carousel.itests.fixture.Soak;
 import carousel.itests.fixture.traffic.LoadPeer;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
@@ -74,8 +73,6 @@ class ToleranceUpgradeIT {
         for (NodeProcess node : cluster.nodes()) {
             Doctor.awaitGuarantee(node, "timeouts");
             assertTrue(Doctor.text(node).contains("corosync (no quorum lease"));
-            // Without this file, the next start would wait for promises that the node has never made.
-            assertTrue(Files.exists(node.state().resolve("cache/stores-promises")));
         }
     }
 }

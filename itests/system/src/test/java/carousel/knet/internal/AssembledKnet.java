@@ -2,7 +2,7 @@ package carousel.knet.internal;
 
 import carousel.api.compression.CompressionProvider;
 import carousel.api.crypto.CryptoProvider;
-import carousel.api.knet.KnetFactory;
+import carousel.api.internal.knet.KnetFactory;
 import carousel.api.transport.TransportProvider;
 import java.util.List;
 import java.util.Map;

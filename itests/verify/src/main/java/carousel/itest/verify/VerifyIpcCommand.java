@@ -15,7 +15,7 @@ import picocli.CommandLine.Command;
         description = {
             "Replays recorded exchanges between C clients and a Corosync daemon against Carousel's IPC server."
                     + " Every request must be decoded as specified, and every response and event must have the fields that the"
-                    + " daemon sent. The file format is in docs/protocol/ipc-wire.md, section 16.",
+                    + " daemon sent. The file format is in bundles/ipc/spec/ipc-wire.md, section 16.",
             "Prints a line for each file that fails, then \"N files, N messages, N failed\". Files that describe layouts or shared"
                     + " memory rings are skipped."
         })

@@ -1,9 +1,9 @@
 package carousel.itest.verify;
 
-import carousel.api.maglev.DataPlane;
+import carousel.api.internal.maglev.DataPlane;
 import carousel.itest.verify.maglev.ChainedPlanes;
 import carousel.itest.verify.maglev.MaglevVectors;
-import carousel.service.maglev.internal.plane.MemoryPlane;
+import carousel.service.maglev.internal.balancer.plane.MemoryPlane;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;

@@ -5,13 +5,15 @@ import carousel.api.cpg.CpgSession;
 import carousel.api.cpg.GroupListener;
 import carousel.api.cpg.GroupMember;
 import carousel.api.cpg.GroupName;
-import carousel.api.cpg.GroupRelay;
 import carousel.api.cpg.JoinRequest;
 import carousel.api.cpg.RingListener;
+import carousel.api.internal.cpg.GroupRelay;
 import carousel.api.loop.EventLoop;
 import carousel.api.service.ClusterService;
 import carousel.api.totem.RingId;
+import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
@@ -76,5 +78,10 @@ public final class AssembledCpg implements Cpg {
     @Override
     public Set<Integer> nodesWithoutSupervisorState(RingId ring) {
         return service.nodesWithoutSupervisorState(ring);
+    }
+
+    @Override
+    public Optional<Path> dataDirectory() {
+        return Optional.empty();
     }
 }

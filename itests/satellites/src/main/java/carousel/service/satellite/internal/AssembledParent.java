@@ -2,8 +2,8 @@ package carousel.service.satellite.internal;
 
 import carousel.api.CorosyncException;
 import carousel.api.cpg.Cpg;
-import carousel.api.cpg.GroupRelay;
 import carousel.api.internal.ServiceReport;
+import carousel.api.internal.cpg.GroupRelay;
 import carousel.api.quorum.QuorumState;
 import carousel.api.satellite.SatelliteOverview;
 import carousel.api.service.ClusterService;

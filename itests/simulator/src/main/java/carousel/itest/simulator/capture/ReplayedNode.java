@@ -1,13 +1,13 @@
 package carousel.itest.simulator.capture;
 
+import carousel.api.internal.totem.ConfigurationChange;
+import carousel.api.internal.totem.MessageGroup;
+import carousel.api.internal.totem.RingStore;
+import carousel.api.internal.totem.Totem;
+import carousel.api.internal.totem.TotemListener;
+import carousel.api.internal.totem.TotemNetwork;
 import carousel.api.loop.EventLoop;
-import carousel.api.totem.ConfigurationChange;
-import carousel.api.totem.MessageGroup;
 import carousel.api.totem.RingId;
-import carousel.api.totem.RingStore;
-import carousel.api.totem.Totem;
-import carousel.api.totem.TotemListener;
-import carousel.api.totem.TotemNetwork;
 import carousel.api.totem.TotemSettings;
 import carousel.totem.internal.TotemComponent;
 import java.nio.ByteBuffer;

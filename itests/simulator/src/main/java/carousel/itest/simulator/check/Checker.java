@@ -1,6 +1,6 @@
 package carousel.itest.simulator.check;
 
-import carousel.api.totem.ConfigurationChange;
+import carousel.api.internal.totem.ConfigurationChange;
 import carousel.api.totem.RingId;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -11,7 +11,7 @@ import java.util.function.UnaryOperator;
 
 /**
  * Checks the properties E-1 to E-25 of a running simulation at the moment when something happens, and throws a
- * {@link Violation} if one does not hold. docs/protocol/simulated-properties.md lists which class checks which.
+ * {@link Violation} if one does not hold. itests/simulator/spec/simulated-properties.md lists which class checks which.
  */
 public final class Checker {
     private final ViolationFactory violations;

@@ -1,6 +1,6 @@
 package carousel.itest.simulator.check;
 
-import carousel.api.totem.ConfigurationChange;
+import carousel.api.internal.totem.ConfigurationChange;
 import java.util.HashSet;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;

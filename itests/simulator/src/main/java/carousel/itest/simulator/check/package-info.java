@@ -1,4 +1,4 @@
-/** One checker of all properties of docs/protocol/totem-checklist.md; it sees every datagram sent and every call of every node. */
+/** Checks the properties in bundles/totem/spec/totem-checklist.md against every datagram and call of every node. */
 @NullMarked
 package carousel.itest.simulator.check;
 

@@ -1,6 +1,6 @@
 package carousel.itest.simulator.command;
 
-import carousel.api.totem.MessageGroup;
+import carousel.api.internal.totem.MessageGroup;
 import carousel.api.totem.RingId;
 import carousel.totem.internal.wire.CommitToken;
 import carousel.totem.internal.wire.GroupHeader;

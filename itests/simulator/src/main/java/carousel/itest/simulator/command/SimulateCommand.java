@@ -38,7 +38,7 @@ import picocli.CommandLine.Spec;
         name = "./carousel simulate",
         description = {
             "Simulates a ring on a faulty network in virtual time, and checks every property of"
-                    + " docs/protocol/totem-checklist.md while it runs. The seed determines the whole run.",
+                    + " bundles/totem/spec/totem-checklist.md while it runs. The seed determines the whole run.",
             "",
             "Without a scenario, the nodes, their settings, the traffic and the faults are random."
         },
@@ -65,7 +65,7 @@ import picocli.CommandLine.Spec;
             "unplug|disable|enable NODE link 0, when NODE gather|commit|recovery|operational ACTION,",
             "reject NODE [link 0] [drop-outgoing], drift NODE -1%%, filter BYTES [from 1] [to 2],",
             "suspend|freeze NODE 500 ms, detection NODE tolerant|adaptive|default.",
-            "See docs/internals/simulator.md for details."
+            "See itests/simulator/spec/simulator.md for details."
         },
         mixinStandardHelpOptions = true,
         sortOptions = false,

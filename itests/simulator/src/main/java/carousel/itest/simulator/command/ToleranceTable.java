@@ -1,7 +1,7 @@
 package carousel.itest.simulator.command;
 
+import carousel.api.internal.totem.ConfigurationChange;
 import carousel.api.quorum.QuorumState;
-import carousel.api.totem.ConfigurationChange;
 import carousel.api.totem.TotemSettings;
 import carousel.itest.simulator.RunObserver;
 import carousel.itest.simulator.SimulatedNode;

@@ -1,6 +1,6 @@
 package carousel.itest.simulator.command;
 
-import carousel.api.totem.ConfigurationChange;
+import carousel.api.internal.totem.ConfigurationChange;
 import carousel.itest.simulator.Simulation;
 import carousel.itest.simulator.Trace;
 import java.util.ArrayList;

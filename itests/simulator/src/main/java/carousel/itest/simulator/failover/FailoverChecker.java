@@ -1,7 +1,7 @@
 package carousel.itest.simulator.failover;
 
+import carousel.api.internal.totem.ConfigurationChange;
 import carousel.api.quorum.QuorumState;
-import carousel.api.totem.ConfigurationChange;
 import carousel.api.totem.RingCounter;
 import carousel.api.totem.RingId;
 import carousel.api.totem.RingState;

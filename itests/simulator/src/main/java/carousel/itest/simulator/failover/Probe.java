@@ -1,6 +1,6 @@
 package carousel.itest.simulator.failover;
 
-import carousel.api.totem.ConfigurationChange;
+import carousel.api.internal.totem.ConfigurationChange;
 import carousel.itest.simulator.RunObserver;
 import carousel.itest.simulator.SimulatedNode;
 import carousel.itest.simulator.Simulation;

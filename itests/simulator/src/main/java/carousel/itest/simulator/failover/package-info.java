@@ -1,6 +1,6 @@
 /**
  * Checks and measures how a cluster with the link layer reacts to faults (W-1 to W-9 in
- * docs/protocol/simulated-properties.md).
+ * itests/simulator/spec/simulated-properties.md).
  */
 @NullMarked
 package carousel.itest.simulator.failover;

@@ -1,6 +1,6 @@
 package carousel.itest.simulator.plan;
 
-import carousel.api.knet.Knet;
+import carousel.api.internal.knet.Knet;
 import carousel.api.totem.RingState;
 import carousel.itest.simulator.DelayShape;
 import carousel.itest.simulator.DetectionSetting;

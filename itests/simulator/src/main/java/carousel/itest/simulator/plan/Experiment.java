@@ -1,6 +1,6 @@
 package carousel.itest.simulator.plan;
 
-import carousel.api.totem.TotemFactory;
+import carousel.api.internal.totem.TotemFactory;
 import carousel.api.totem.TotemSettings;
 import carousel.itest.simulator.LinkLayer;
 import carousel.itest.simulator.SimulatedNode;

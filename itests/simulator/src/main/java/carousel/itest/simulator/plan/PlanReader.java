@@ -1,6 +1,6 @@
 package carousel.itest.simulator.plan;
 
-import carousel.api.knet.Knet;
+import carousel.api.internal.knet.Knet;
 import carousel.api.totem.TotemSettings;
 import carousel.itest.simulator.DelayShape;
 import carousel.itest.simulator.LinkLayer;
@@ -17,7 +17,7 @@ import java.util.TreeSet;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/** Reads a scenario file; docs/internals/simulator.md describes it. */
+/** Reads a scenario file; itests/simulator/spec/simulator.md describes it. */
 public final class PlanReader {
     /** Most nodes of a ring. */
     public static final int MAX_NODES = 384;

@@ -3,7 +3,10 @@ package carousel.itest.simulator.release;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** The seeds of a release, and how many of them may have a miss. See {@code docs/protocol/simulated-properties.md}. */
+/**
+ * The seeds of a release, and how many of them may have a miss. See {@code
+ * itests/simulator/spec/simulated-properties.md}.
+ */
 public final class ReleaseCriterion {
     public static final int LINK_SEEDS = 3000;
 

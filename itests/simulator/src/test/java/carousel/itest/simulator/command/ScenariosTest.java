@@ -13,9 +13,9 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** What docs/scenarios shows is what happens. With {@code -Dscenarios.rewrite=true} the logs there are written anew. */
+/** Compares the logs in spec/scenarios with the output. {@code -Dscenarios.rewrite=true} regenerates them. */
 class ScenariosTest {
-    private static final Path DIRECTORY = Path.of("../../docs/scenarios");
+    private static final Path DIRECTORY = Path.of("spec/scenarios");
     private static final String SUFFIX = ".scenario";
 
     @TempDir

@@ -1,7 +1,7 @@
 package carousel.itest.simulator.failover;
 
+import carousel.api.internal.totem.ConfigurationChange;
 import carousel.api.quorum.QuorumState;
-import carousel.api.totem.ConfigurationChange;
 import carousel.api.totem.QuarantinedNode.Reason;
 import carousel.itest.simulator.RunObserver;
 import carousel.itest.simulator.SimulatedNode;

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
-import carousel.api.totem.TotemFactory;
+import carousel.api.internal.totem.TotemFactory;
 import carousel.itest.simulator.check.Miss;
 import carousel.itest.simulator.check.Violation;
 import carousel.itest.simulator.plan.Experiment;

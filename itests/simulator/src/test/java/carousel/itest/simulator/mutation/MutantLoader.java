@@ -1,8 +1,8 @@
 package carousel.itest.simulator.mutation;
 
+import carousel.api.internal.totem.TotemFactory;
 import carousel.api.quorum.Quorum;
 import carousel.api.service.ClusterService;
-import carousel.api.totem.TotemFactory;
 import carousel.itest.simulator.VoteCounter;
 import carousel.service.quorum.internal.QuorumComponent;
 import carousel.totem.internal.SequenceStart;

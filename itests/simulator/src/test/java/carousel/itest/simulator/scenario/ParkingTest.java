@@ -3,7 +3,7 @@ package carousel.itest.simulator.scenario;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import carousel.api.totem.FailoverSettings;
+import carousel.api.internal.totem.FailoverSettings;
 import carousel.itest.simulator.SimulatedNode;
 import carousel.totem.internal.wire.Header;
 import carousel.totem.internal.wire.MessageType;

@@ -3,7 +3,7 @@ package carousel.itest.simulator.scenario;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import carousel.api.totem.ConfigurationChange;
+import carousel.api.internal.totem.ConfigurationChange;
 import carousel.api.totem.RingState;
 import java.util.List;
 import org.junit.jupiter.api.Test;

@@ -2,7 +2,7 @@ package carousel.itest.simulator.scenario;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import carousel.api.totem.TotemFactory;
+import carousel.api.internal.totem.TotemFactory;
 import carousel.itest.simulator.OlderRelease;
 import carousel.itest.simulator.SimulatedNode;
 import carousel.itest.simulator.Simulation;

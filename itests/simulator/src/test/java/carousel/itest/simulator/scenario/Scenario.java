@@ -2,8 +2,8 @@ package carousel.itest.simulator.scenario;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import carousel.api.totem.ConfigurationChange;
-import carousel.api.totem.TotemFactory;
+import carousel.api.internal.totem.ConfigurationChange;
+import carousel.api.internal.totem.TotemFactory;
 import carousel.api.totem.TotemSettings;
 import carousel.itest.simulator.DatagramFilter;
 import carousel.itest.simulator.SimulatedNode;

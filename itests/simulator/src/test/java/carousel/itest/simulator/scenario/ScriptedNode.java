@@ -1,12 +1,12 @@
 package carousel.itest.simulator.scenario;
 
+import carousel.api.internal.totem.ConfigurationChange;
+import carousel.api.internal.totem.MessageGroup;
+import carousel.api.internal.totem.RingStore;
+import carousel.api.internal.totem.Totem;
+import carousel.api.internal.totem.TotemListener;
+import carousel.api.internal.totem.TotemNetwork;
 import carousel.api.loop.EventLoop;
-import carousel.api.totem.ConfigurationChange;
-import carousel.api.totem.MessageGroup;
-import carousel.api.totem.RingStore;
-import carousel.api.totem.Totem;
-import carousel.api.totem.TotemListener;
-import carousel.api.totem.TotemNetwork;
 import carousel.api.totem.TotemSettings;
 import carousel.itest.simulator.Simulation;
 import carousel.totem.internal.TotemComponent;

@@ -1,8 +1,6 @@
 package carousel.itest.verify.ipc;
 
-import carousel.api.cpg.Cpg;
 import carousel.api.cpg.CpgSession;
-import carousel.api.cpg.FragmentListener;
 import carousel.api.cpg.FragmentType;
 import carousel.api.cpg.GroupChange;
 import carousel.api.cpg.GroupListener;
@@ -10,9 +8,12 @@ import carousel.api.cpg.GroupMember;
 import carousel.api.cpg.GroupName;
 import carousel.api.cpg.JoinRequest;
 import carousel.api.cpg.RingListener;
+import carousel.api.internal.cpg.FragmentListener;
 import carousel.api.ipc.IpcService;
 import carousel.api.totem.RingId;
 import carousel.ipc.internal.cpg.CpgIpcService;
+import carousel.itest.doubles.PartialCpg;
+import carousel.itest.doubles.PartialSession;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HexFormat;
@@ -25,7 +26,7 @@ import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /** Replays the recorded results of the CPG service. */
-final class CpgScript extends Script implements Cpg {
+final class CpgScript extends Script implements PartialCpg {
     private static final int JOIN_CURRENT_RING = 1;
 
     private final HeapMemory memory = new HeapMemory();
@@ -184,7 +185,7 @@ final class CpgScript extends Script implements Cpg {
                 all.subList(left, all.size())));
     }
 
-    private final class Session implements CpgSession {
+    private final class Session implements PartialSession {
         private final GroupName group;
 
         Session(GroupName group) {

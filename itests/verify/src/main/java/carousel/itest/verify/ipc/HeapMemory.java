@@ -1,6 +1,7 @@
 package carousel.itest.verify.ipc;
 
-import carousel.api.os.SharedMemory;
+import carousel.api.internal.os.SharedMemory;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.file.Path;
@@ -13,6 +14,11 @@ public final class HeapMemory implements SharedMemory {
     private static final int MULTICAST_BYTES = 40;
 
     private ByteBuffer last = ByteBuffer.allocate(REQUEST).order(ByteOrder.nativeOrder());
+
+    @Override
+    public Region allocate(int sizeBytes) throws IOException {
+        throw new IOException("This double has no private memory.");
+    }
 
     @Override
     public Region create(Path file, int sizeBytes, int userId, int groupId, boolean doubled) {

@@ -90,4 +90,7 @@ public final class RecordingClient implements IpcClient {
     public void close() {
         open = false;
     }
+
+    @Override
+    public void setFlowGroup(Object key) {}
 }

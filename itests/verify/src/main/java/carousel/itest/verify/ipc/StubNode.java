@@ -2,17 +2,17 @@ package carousel.itest.verify.ipc;
 
 import carousel.api.config.ClusterConfiguration;
 import carousel.api.knet.KnetStatistics;
-import carousel.api.node.Node;
 import carousel.api.node.NodeStatus;
 import carousel.api.totem.RingId;
 import carousel.api.totem.RingState;
 import carousel.api.totem.RingStatus;
+import carousel.itest.doubles.PartialNode;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 
 /** A stub node that supplies only its id. */
-public final class StubNode implements Node {
+public final class StubNode implements PartialNode {
     private final int nodeId;
 
     /** A node of this id. */

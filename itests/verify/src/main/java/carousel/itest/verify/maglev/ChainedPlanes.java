@@ -1,9 +1,9 @@
 package carousel.itest.verify.maglev;
 
-import carousel.api.maglev.DataPlane;
-import carousel.api.maglev.ForwardingState;
-import carousel.api.maglev.Verdict;
-import carousel.service.maglev.internal.plane.MemoryPlane;
+import carousel.api.internal.maglev.DataPlane;
+import carousel.api.internal.maglev.ForwardingState;
+import carousel.api.internal.maglev.Verdict;
+import carousel.service.maglev.internal.balancer.plane.MemoryPlane;
 import carousel.service.maglev.xdp.internal.DetachedPlane;
 import java.io.IOException;
 import java.nio.ByteBuffer;

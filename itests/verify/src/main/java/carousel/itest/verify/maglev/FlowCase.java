@@ -1,13 +1,13 @@
 package carousel.itest.verify.maglev;
 
-import carousel.api.maglev.Backend;
-import carousel.api.maglev.Backend.Encapsulation;
-import carousel.api.maglev.DataPlane;
-import carousel.api.maglev.LookupTable;
-import carousel.api.maglev.Verdict;
-import carousel.api.maglev.VirtualAddress.FlowKey;
-import carousel.service.maglev.internal.packet.SyntheticPacket;
-import carousel.service.maglev.internal.packet.ip.NumericAddress;
+import carousel.api.internal.maglev.Backend;
+import carousel.api.internal.maglev.Backend.Encapsulation;
+import carousel.api.internal.maglev.DataPlane;
+import carousel.api.internal.maglev.LookupTable;
+import carousel.api.internal.maglev.Verdict;
+import carousel.api.internal.maglev.VirtualAddress.FlowKey;
+import carousel.service.maglev.internal.balancer.packet.SyntheticPacket;
+import carousel.service.maglev.internal.common.ip.NumericAddress;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.net.InetAddress;

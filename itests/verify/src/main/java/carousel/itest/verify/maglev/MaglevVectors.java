@@ -1,6 +1,6 @@
 package carousel.itest.verify.maglev;
 
-import carousel.api.maglev.DataPlane;
+import carousel.api.internal.maglev.DataPlane;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;

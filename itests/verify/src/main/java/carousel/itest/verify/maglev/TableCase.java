@@ -1,7 +1,7 @@
 package carousel.itest.verify.maglev;
 
-import carousel.api.maglev.LookupTable;
-import carousel.service.maglev.internal.table.MaglevTable;
+import carousel.api.internal.maglev.LookupTable;
+import carousel.service.maglev.internal.balancer.table.MaglevTable;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;

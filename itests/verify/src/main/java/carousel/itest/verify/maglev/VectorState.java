@@ -1,15 +1,15 @@
 package carousel.itest.verify.maglev;
 
-import carousel.api.maglev.Backend;
-import carousel.api.maglev.ForwardingSettings;
-import carousel.api.maglev.ForwardingState;
-import carousel.api.maglev.HashKey;
-import carousel.api.maglev.LookupTable;
-import carousel.api.maglev.Pool;
-import carousel.api.maglev.VirtualAddress;
-import carousel.api.maglev.VirtualAddress.Echo;
-import carousel.api.maglev.VirtualAddress.FlowKey;
-import carousel.service.maglev.internal.packet.ip.NumericAddress;
+import carousel.api.internal.maglev.Backend;
+import carousel.api.internal.maglev.ForwardingSettings;
+import carousel.api.internal.maglev.ForwardingState;
+import carousel.api.internal.maglev.HashKey;
+import carousel.api.internal.maglev.LookupTable;
+import carousel.api.internal.maglev.Pool;
+import carousel.api.internal.maglev.VirtualAddress;
+import carousel.api.internal.maglev.VirtualAddress.Echo;
+import carousel.api.internal.maglev.VirtualAddress.FlowKey;
+import carousel.service.maglev.internal.common.ip.NumericAddress;
 import java.net.Inet4Address;
 import java.net.Inet6Address;
 import java.net.InetAddress;
@@ -38,7 +38,8 @@ final class VectorState {
                 CONNECTIONS,
                 "vectors",
                 List.of(),
-                false);
+                false,
+                null);
         return new ForwardingState(
                 1,
                 settings,
@@ -49,6 +50,7 @@ final class VectorState {
 
     /** Flows are not remembered, so that each case stands alone. */
     static VirtualAddress service(InetAddress address, int protocol, int port, FlowKey key) {
-        return new VirtualAddress(protocol + "-" + port, address, protocol, port, POOL, key, false, true, Echo.FORWARD);
+        return new VirtualAddress(
+                protocol + "-" + port, address, protocol, port, POOL, key, false, true, Echo.FORWARD, null, false);
     }
 }

@@ -2,10 +2,10 @@ package carousel.itest.verify.network;
 
 import carousel.api.compression.CompressionProvider;
 import carousel.api.crypto.CryptoProvider;
-import carousel.api.knet.Knet;
-import carousel.api.knet.KnetListener;
+import carousel.api.internal.knet.Knet;
+import carousel.api.internal.knet.KnetListener;
+import carousel.api.internal.knet.LinkSettings;
 import carousel.api.knet.KnetSettings;
-import carousel.api.knet.LinkSettings;
 import carousel.api.knet.LinkStatus;
 import carousel.itest.doubles.VirtualLoop;
 import carousel.itest.doubles.VirtualNetwork;

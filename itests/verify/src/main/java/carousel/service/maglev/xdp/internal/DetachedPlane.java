@@ -1,9 +1,9 @@
 package carousel.service.maglev.xdp.internal;
 
-import carousel.api.maglev.DataPlane;
-import carousel.api.maglev.ForwardingState;
-import carousel.api.maglev.Verdict;
-import carousel.api.os.SystemCallException;
+import carousel.api.internal.maglev.DataPlane;
+import carousel.api.internal.maglev.ForwardingState;
+import carousel.api.internal.maglev.Verdict;
+import carousel.api.internal.os.SystemCallException;
 import carousel.itest.doubles.FakeNextHop;
 import com.sun.jna.Memory;
 import java.io.IOException;

@@ -3,18 +3,18 @@ package carousel.service.maglev.xdp.internal;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import carousel.api.maglev.Backend;
-import carousel.api.maglev.ForwardingSettings;
-import carousel.api.maglev.ForwardingState;
-import carousel.api.maglev.HashKey;
-import carousel.api.maglev.LookupTable;
-import carousel.api.maglev.Pool;
-import carousel.api.maglev.Verdict;
-import carousel.api.maglev.VirtualAddress;
+import carousel.api.internal.maglev.Backend;
+import carousel.api.internal.maglev.ForwardingSettings;
+import carousel.api.internal.maglev.ForwardingState;
+import carousel.api.internal.maglev.HashKey;
+import carousel.api.internal.maglev.LookupTable;
+import carousel.api.internal.maglev.Pool;
+import carousel.api.internal.maglev.Verdict;
+import carousel.api.internal.maglev.VirtualAddress;
 import carousel.itest.verify.maglev.ChainedPlanes;
 import carousel.itest.verify.maglev.MaglevVectors;
-import carousel.service.maglev.internal.packet.ip.NumericAddress;
-import carousel.service.maglev.internal.table.MaglevTable;
+import carousel.service.maglev.internal.balancer.table.MaglevTable;
+import carousel.service.maglev.internal.common.ip.NumericAddress;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
@@ -155,11 +155,23 @@ final class KernelTrial {
                 VirtualAddress.FlowKey.FIVE_TUPLE,
                 true,
                 true,
-                VirtualAddress.Echo.FORWARD);
+                VirtualAddress.Echo.FORWARD,
+                null,
+                false);
         return new ForwardingState(
                 2,
                 new ForwardingSettings(
-                        HashKey.parse("0".repeat(32)), null, null, 6080, 1500, 1000, 1024, "maglev", interfaces, false),
+                        HashKey.parse("0".repeat(32)),
+                        null,
+                        null,
+                        6080,
+                        1500,
+                        1000,
+                        1024,
+                        "maglev",
+                        interfaces,
+                        false,
+                        null),
                 List.of(address),
                 Map.of(
                         "real",

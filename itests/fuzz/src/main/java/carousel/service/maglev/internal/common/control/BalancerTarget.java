@@ -1,20 +1,25 @@
-package carousel.service.maglev.internal.control;
+package carousel.service.maglev.internal.common.control;
 
 import carousel.api.cmap.CmapValue;
 import carousel.api.cmap.Icmap;
+import carousel.api.internal.NodeNames;
 import carousel.itest.doubles.FakeIcmap;
 import carousel.itest.doubles.ManualLoop;
 import carousel.itest.fuzz.GroupInput;
 import carousel.itest.fuzz.LoopbackGroup;
 import carousel.itest.fuzz.Violation;
-import carousel.service.maglev.internal.agreement.BalancerMessages;
-import carousel.service.maglev.internal.agreement.HealthResults;
-import carousel.service.maglev.internal.config.Capacity;
-import carousel.service.maglev.internal.config.MapKeys;
-import carousel.service.maglev.internal.file.LocalSection;
-import carousel.service.maglev.internal.health.CheckResult;
-import carousel.service.maglev.internal.reconcile.Installer;
-import carousel.service.maglev.internal.reconcile.RouteAnnouncer;
+import carousel.service.maglev.internal.common.agreement.BalancerMessages;
+import carousel.service.maglev.internal.common.agreement.HealthResults;
+import carousel.service.maglev.internal.common.config.Capacity;
+import carousel.service.maglev.internal.common.config.MapKeys;
+import carousel.service.maglev.internal.common.file.LocalSection;
+import carousel.service.maglev.internal.common.health.BackendProber;
+import carousel.service.maglev.internal.common.health.CheckResult;
+import carousel.service.maglev.internal.common.health.Probe;
+import carousel.service.maglev.internal.common.reconcile.Installer;
+import carousel.service.maglev.internal.common.reconcile.RouteAnnouncer;
+import carousel.service.maglev.internal.floating.FloatingHost;
+import java.net.InetAddress;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
@@ -24,6 +29,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 import java.util.regex.Pattern;
 
 /**
@@ -51,6 +57,30 @@ public final class BalancerTarget {
     private final FakeIcmap map = new FakeIcmap();
     private final LoopbackGroup group = new LoopbackGroup();
 
+    /** A host on which every check passes, and which serves no floating address. */
+    private final class Host implements BackendProber, FloatingHost {
+        @Override
+        public void check(Probe probe, Consumer<CheckResult> answer) {
+            loop.execute(() -> answer.accept(CheckResult.PASSED));
+        }
+
+        @Override
+        public void findLocal(Set<InetAddress> addresses, Consumer<Set<InetAddress>> answer) {}
+
+        @Override
+        public void assign(Assignment assignment) {}
+
+        @Override
+        public long passCount() {
+            return 0;
+        }
+
+        @Override
+        public NodeNames nodeNames() {
+            return NodeNames.NONE;
+        }
+    }
+
     private BalancerTarget() {
         KEYS.forEach((key, value) -> map.set(MapKeys.PREFIX + key, CmapValue.of(value)));
         map.set(HOOK_KEY, OWN_HOOK);
@@ -63,8 +93,8 @@ public final class BalancerTarget {
                 () -> true,
                 () -> "1".repeat(32),
                 new Installer(DISCARD, new RouteAnnouncer(DISCARD, loop::nanoTime, Duration.ZERO)),
-                (probe, answer) -> loop.execute(() -> answer.accept(CheckResult.PASSED)),
-                assignment -> {},
+                new Host(),
+                new Host(),
                 Capacity.ofNode());
         group.togglePeer();
     }

@@ -1,5 +1,6 @@
-package carousel.service.sam.internal.singleton;
+package carousel.service.sam.internal.singleton.placement;
 
+import carousel.api.internal.NodeNames;
 import carousel.api.quorum.QuorumState;
 import carousel.api.totem.Lease;
 import carousel.api.totem.RingId;
@@ -7,11 +8,11 @@ import carousel.itest.doubles.ManualLoop;
 import carousel.itest.fuzz.GroupInput;
 import carousel.itest.fuzz.LoopbackGroup;
 import carousel.itest.fuzz.Violation;
-import carousel.service.sam.internal.lease.TakeoverDelay;
-import carousel.service.sam.internal.singleton.MaintenanceModes.Kind;
-import carousel.service.sam.internal.singleton.MaintenanceModes.Mode;
-import carousel.service.sam.internal.singleton.MaintenanceModes.Setting;
-import carousel.service.sam.internal.storage.FencingTokens;
+import carousel.service.sam.internal.singleton.lease.TakeoverDelay;
+import carousel.service.sam.internal.singleton.placement.MaintenanceModes.Kind;
+import carousel.service.sam.internal.singleton.placement.MaintenanceModes.Mode;
+import carousel.service.sam.internal.singleton.placement.MaintenanceModes.Setting;
+import carousel.service.sam.internal.singleton.token.FencingTokens;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
@@ -26,7 +27,7 @@ import java.util.concurrent.atomic.AtomicLong;
 public final class PlacementTarget {
     private static final String NAME = "web";
     private static final Map<String, LocalState> READY = Map.of(NAME, new LocalState(Availability.READY, false));
-    private static final PlacementSettings SETTINGS = new PlacementSettings(1, Set.of(1, 2));
+    private static final PlacementSettings SETTINGS = new PlacementSettings(1, Set.of(1, 2), NodeNames.NONE);
 
     private final ManualLoop loop = new ManualLoop();
     private final LoopbackGroup cpg = new LoopbackGroup();
@@ -146,6 +147,7 @@ public final class PlacementTarget {
             Set<PlacementReport.Claim> claims,
             MaintenanceModes modes) {
         PlacementReport.Modes copy = new PlacementReport.Modes(modes, true, true, false, 0, Set.of());
-        return new PlacementReport(highestToken, false, entries, claims, copy, Map.of(), Map.of());
+        return new PlacementReport(
+                highestToken, false, entries, claims, copy, Map.of(), Map.of(), 0, Shutdown.NONE, null, Set.of());
     }
 }
