@@ -1,11 +1,10 @@
 # shellcheck shell=sh
-# sh compiler-need.sh HOME CONFIGURATION DIRECTORY...
-# Prints why a node needs the JVM's optimising compiler (C2), or nothing. CONFIGURATION is empty if the node has none,
-# and the directories are those with the user's bundles. Without C2, a node needs far less CPU time in its first hours,
-# but computes slowly in Java. carousel-node runs this before the JVM starts, and the node whenever these files change.
+# sh compiler-need.sh HOME DIRECTORY...
+# Prints why a node's bundles need the JVM's optimising compiler (C2), or nothing. The directories are those with the
+# user's bundles. Without C2, a node needs far less CPU time in its first hours, but computes slowly in Java.
+# carousel-node runs this before the JVM starts, and the node whenever these files change.
 home=$1
-configuration=$2
-shift 2
+shift
 export LC_ALL=C
 
 # need REASON: prints its first line, and exits.
@@ -13,22 +12,6 @@ need() {
     printf '%s\n' "$1" | head -n 1
     exit 0
 }
-
-if [ -n "$configuration" ]; then
-    # A pipe could not be read again. The node itself reports an unreadable file.
-    if [ ! -f "$configuration" ] || [ ! -r "$configuration" ]; then
-        echo "compiler-need.sh: cannot read $configuration" >&2
-        exit 1
-    fi
-    # These features process every packet in Java. Parsing the file would take another JVM, so this only searches for
-    # their names. A wrong result costs CPU time, and changes nothing else.
-    feature=$(sed -n -E \
-        -e 's/^[[:space:]]*satellites[[:space:].{].*/satellites/Ip' \
-        -e 's/^[[:space:]]*(maglev\.)?pool[[:space:].{].*/load balancing/Ip' \
-        -e 's/^[^#]*(transport|compression_model)[[:space:]]*:[[:space:]]*(tls|lzo2|lzma|bzip2)[[:space:]]*$/\2/Ip' \
-        < "$configuration")
-    [ -z "$feature" ] || need "corosync.conf uses $feature"
-fi
 
 for directory in "$@"; do
     for bundle in "$directory"/*.jar; do

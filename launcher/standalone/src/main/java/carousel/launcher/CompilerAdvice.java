@@ -21,8 +21,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Notices when a node that has started without the optimising compiler comes to need it. It runs the script that made
- * that choice, {@code bin/compiler-need.sh}, whenever one of the script's inputs has changed.
+ * Notices when a node that has started without the optimising compiler comes to need it. It repeats the two checks
+ * that made that choice, {@link PacketFeatures} and {@code bin/compiler-need.sh}, whenever one of their inputs has changed.
  */
 final class CompilerAdvice {
     private static final Logger LOGGER = LoggerFactory.getLogger("MAIN");
@@ -64,7 +64,7 @@ final class CompilerAdvice {
         List<Long> versions = versions(configuration, bundleDirectories);
         if (!versions.equals(checkedVersions)) {
             try {
-                reason = Optional.of(runScript()).filter(text -> !text.isEmpty());
+                reason = findReason();
                 checkedVersions = versions;
             } catch (IOException | OutOfMemoryError e) {
                 LOGGER.debug("Cannot check the choice of compilers. The next check tries again.", e);
@@ -80,10 +80,17 @@ final class CompilerAdvice {
         return versions;
     }
 
+    private Optional<String> findReason() throws IOException {
+        Optional<String> feature =
+                Files.exists(configuration) ? PacketFeatures.firstIn(configuration) : Optional.empty();
+        return feature.isPresent()
+                ? Optional.of("corosync.conf uses " + feature.get())
+                : Optional.of(runScript()).filter(text -> !text.isEmpty());
+    }
+
     private String runScript() throws IOException {
         List<String> command = new ArrayList<>(
                 List.of("/bin/sh", home.resolve("bin/compiler-need.sh").toString(), home.toString()));
-        command.add(Files.exists(configuration) ? configuration.toString() : "");
         bundleDirectories.forEach(directory -> command.add(directory.toString()));
         Process script = new ProcessBuilder(command)
                 .redirectError(ProcessBuilder.Redirect.DISCARD)

@@ -49,7 +49,6 @@ final class OnDemandBundles {
     private static final String FILE_PREFIX = "carousel.on-demand-file.";
     private static final String WORDS_FOR_ALL = WORDS_PREFIX + "all";
     private static final long LOCK_TIMEOUT_SECONDS = 30;
-    private static final int MAX_CONFIGURATION_BYTES = 4 << 20;
 
     private final Map<String, String> properties;
 
@@ -116,12 +115,8 @@ final class OnDemandBundles {
 
     /** Returns the words in the names and values of a corosync.conf, which show the features that it may use. */
     private static Set<String> wordsIn(Path configuration) throws IOException {
-        // The engine could not read a pipe again.
-        if (!Files.isRegularFile(configuration) || Files.size(configuration) > MAX_CONFIGURATION_BYTES) {
-            throw new IOException(configuration + " is not a regular file, or is too large");
-        }
         Set<String> words = new HashSet<>();
-        for (ConfigParser parser = new ConfigParser(Files.readAllBytes(configuration)); parser.hasNext(); ) {
+        for (ConfigParser parser = ConfigurationPreview.open(configuration); parser.hasNext(); ) {
             ConfigLine line = parser.next();
             words.addAll(words(line.name() + " " + line.value()));
         }

@@ -49,6 +49,10 @@ class CompilerAdviceTest {
                         name: pool
                         command: /usr/bin/server --tls --compress lzma
                         singleton: yes
+                        env {
+                            pool: 8
+                            satellites.max: 3
+                        }
                     }
                 }
                 maglev {
@@ -61,13 +65,15 @@ class CompilerAdviceTest {
 
     @ParameterizedTest
     @CsvSource({
-        "satellites {, satellites",
-        "pool.web.backends: 192.0.2.1, load balancing",
-        "pool {, load balancing",
-        "knet_compression_model : LZMA, LZMA"
+        "satellites {|}, satellites",
+        "satellites.port: 5410, satellites",
+        "maglev {|pool.web.backends: 192.0.2.1|}, load balancing",
+        "maglev {|pool {|}|}, load balancing",
+        "maglev.pool.web.backends: 192.0.2.1, load balancing",
+        "totem {|knet_compression_model : LZMA|}, LZMA"
     })
-    void findsFeaturesThatProcessPacketsInJava(String line, String feature) throws IOException {
-        write("corosync.conf", "\t" + line + "\n" + line + "\n");
+    void findsFeaturesThatProcessPacketsInJava(String lines, String feature) throws IOException {
+        write("corosync.conf", lines.replace("|", "\n\t") + "\n");
         assertEquals(Optional.of("corosync.conf uses " + feature), advice.reasonToOptimise());
     }
 
