@@ -11,6 +11,7 @@ import carousel.blocks.internal.raft.log.RaftLog;
 import carousel.blocks.internal.raft.log.Revisions;
 import carousel.blocks.internal.raft.log.TermHistory;
 import carousel.blocks.internal.raft.log.VoterConfiguration;
+import carousel.blocks.internal.raft.message.PreviousRelease;
 import carousel.blocks.internal.raft.message.RaftMessage;
 import carousel.blocks.internal.raft.message.RaftMessage.Append;
 import carousel.blocks.internal.raft.message.RaftMessage.ChangeAddresses;
@@ -361,11 +362,9 @@ final class RaftLeader {
      * follower would need one snapshot after another.
      */
     private void answer(GroupMember member, Fetch fetch) {
-        // Release 0.8.0 cannot read an upgraded part of the log, so it needs a snapshot from after that part (Z-16).
         Peer peer = consensus.peers().get(member);
-        long firstUsableIndex = peer != null && !peer.isUpgraded() && log.isUpgradedSince(fetch.afterIndex())
-                ? Math.max(log.baseIndex(), log.configurationIndex())
-                : log.baseIndex();
+        long firstUsableIndex =
+                PreviousRelease.firstUsableIndex(log, peer == null ? null : peer.report(), fetch.afterIndex());
         if (fetch.afterIndex() < firstUsableIndex) {
             holds.put(member, new Hold(firstUsableIndex));
             consensus.send(member, new TooOld(fetch.process(), firstUsableIndex));

@@ -4,6 +4,7 @@ import carousel.api.cpg.GroupChange;
 import carousel.api.cpg.GroupMember;
 import carousel.blocks.internal.raft.log.ClusterId;
 import carousel.blocks.internal.raft.log.VoterConfiguration;
+import carousel.blocks.internal.raft.message.PreviousRelease;
 import carousel.blocks.internal.raft.message.RaftMessage.Report;
 import carousel.blocks.internal.raft.message.ReportDetails;
 import carousel.blocks.internal.replication.Voters;
@@ -73,11 +74,6 @@ final class RaftPeers {
         boolean hasSeenState() {
             ReportDetails details = details();
             return hasState() || (details != null && details.hasSeenState());
-        }
-
-        /** Returns false for a member of release 0.8.0. */
-        boolean isUpgraded() {
-            return details() != null;
         }
 
         @Nullable
@@ -282,17 +278,13 @@ final class RaftPeers {
                 .orElse(null);
     }
 
-    /**
-     * Returns whether the next configuration may be an upgraded one (Z-16). An absent voter may run release 0.8.0, and
-     * could then not help to form a majority. So an upgrade waits for all, whereas one present member undoes it.
-     */
+    /** Returns whether the next configuration may be an upgraded one (Z-16). */
     boolean allowUpgraded(VoterConfiguration current) {
-        if (!reports.values().stream().allMatch(Peer::isUpgraded)) {
-            return false;
-        }
         Set<Integer> nodes = reports.keySet().stream().map(GroupMember::nodeId).collect(Collectors.toSet());
-        return current.isUpgraded()
-                || (silent().isEmpty() && nodes.containsAll(current.voterIds().keySet()));
+        return PreviousRelease.allowsUpgraded(
+                current,
+                reports.values().stream().map(Peer::report).toList(),
+                silent().isEmpty() && nodes.containsAll(current.voterIds().keySet()));
     }
 
     boolean areAllPresent(Voters voters) {

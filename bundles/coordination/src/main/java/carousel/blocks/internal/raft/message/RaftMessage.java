@@ -81,7 +81,7 @@ public sealed interface RaftMessage {
             configuration.writeFields(out);
             last.write(out.putBoolean(isConfigurationCommitted));
             out.putLong(commitIndex).putBoolean(isLeader).putBoolean(isCaughtUp).putBoolean(isOverloaded);
-            writeReserved(out);
+            PreviousRelease.writeReserved(out);
             extension.write(out.putLong(clockMillis));
         }
 
@@ -97,7 +97,7 @@ public sealed interface RaftMessage {
                     in.getBoolean(),
                     in.getBoolean(),
                     in.getBoolean(),
-                    skipReserved(in).getLong(),
+                    PreviousRelease.skipReserved(in).getLong(),
                     ReportExtension.read(in));
         }
     }
@@ -117,7 +117,7 @@ public sealed interface RaftMessage {
         @Override
         public void write(Encoder out) {
             last.write(out.putLong(process).putLong(term));
-            writeReserved(out);
+            PreviousRelease.writeReserved(out);
             out.putBoolean(isAfterLoss).putList(voters, (identity, to) -> to.putLong(identity));
         }
 
@@ -126,7 +126,7 @@ public sealed interface RaftMessage {
                     in.getLong(),
                     in.getLong(),
                     LogPosition.read(in),
-                    skipReserved(in).getBoolean(),
+                    PreviousRelease.skipReserved(in).getBoolean(),
                     in.getList(Decoder::getLong));
         }
     }
@@ -364,11 +364,8 @@ public sealed interface RaftMessage {
             out.putBoolean(isEmptyStart);
         }
 
-        /** Release 0.8.0 sends no fields. */
         static Continue read(Decoder in) {
-            return in.hasRemaining()
-                    ? new Continue(LogPosition.read(in), in.getBoolean())
-                    : new Continue(LogPosition.NONE, false);
+            return new Continue(LogPosition.read(in), in.getBoolean());
         }
     }
 
@@ -452,16 +449,6 @@ public sealed interface RaftMessage {
         }
     }
 
-    /** For nodes of 0.8.0: writes a field that has no use, but that they expect. */
-    private static void writeReserved(Encoder out) {
-        LogPosition.NONE.write(out);
-    }
-
-    private static Decoder skipReserved(Decoder in) {
-        var _ = LogPosition.read(in);
-        return in;
-    }
-
     static RaftMessage read(Type type, Decoder in) {
         return switch (type) {
             case REPORT -> Report.read(in);
@@ -482,7 +469,7 @@ public sealed interface RaftMessage {
             case PULL -> new Pull(in.getLong(), in.getLong(), in.getBoolean(), in.getLong(), in.getLong());
             case CHUNK -> new Chunk(in.getLong(), in.getInt(), in.getBoolean(), in.getBytes());
             case CHANGE_VOTERS -> new ChangeVoters(in.getInt(), in.getBoolean(), in.getInt());
-            case CONTINUE -> Continue.read(in);
+            case CONTINUE -> PreviousRelease.readContinue(in);
             case HEARTBEAT -> new Heartbeat(in.getLong(), in.getLong());
             case HEARTBEAT_REPLY ->
                 new HeartbeatReply(

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param leaseMillis the lease that the sender grants as the leader (Z-18)
  * @param checksum the running checksum at the report's commit index, or 0 (Z-20)
  * @param history the terms of the committed entries, and of all entries if the sender leads (Z-20)
- * @param details null if the sender runs release 0.8.0
+ * @param details null if the sender runs the {@link PreviousRelease}
  */
 public record ReportExtension(
         long sequence,
@@ -24,20 +24,13 @@ public record ReportExtension(
         long checksum,
         TermHistory history,
         @Nullable ReportDetails details) {
-    // A byte before the details tells the releases apart.
-    private static final int LEVEL_WITHOUT_DETAILS = 1;
-    private static final int LEVEL = 2;
-
     void write(Encoder out) {
         history.write(out.putLong(sequence)
                 .putBoolean(hasDatagrams)
                 .putBoolean(hasLeader)
                 .putLong(leaseMillis)
                 .putLong(checksum));
-        out.putByte(details == null ? LEVEL_WITHOUT_DETAILS : LEVEL);
-        if (details != null) {
-            details.write(out);
-        }
+        PreviousRelease.writeDetails(details, out);
     }
 
     static ReportExtension read(Decoder in) {
@@ -48,6 +41,6 @@ public record ReportExtension(
                 in.getLong(),
                 in.getLong(),
                 TermHistory.read(in),
-                in.getByte() >= LEVEL ? ReportDetails.read(in) : null);
+                PreviousRelease.readDetails(in));
     }
 }
