@@ -167,14 +167,25 @@ class AdministrationIT {
                 "{\"node_id\": 3, \"name\": \"node3\", \"in_ring\": false}");
         assertFails("config --group web set orders limit=30", "is changed, but these nodes were skipped: node3.");
         int logged = node(3).log().length();
+        runsItsStoredVersionWithoutPeers();
         node(3).restart();
         awaitOrders("4 -", "4 -", "4 30");
-        // The node runs its stored version 1 first, unless the peers' catalogue arrives before it starts its bundles.
         String restarted = node(3).log().substring(logged);
         assertContains(restarted, "bundle orders 4.0.0");
         assertFalse(restarted.contains("bundle orders 3.0.0"), restarted);
         awaitPeers(2, 3);
         assertEquals("orders 4.0.0\n  node1: runs\n  node2: runs\n  node3: runs", node(2).shell("deploy"));
+    }
+
+    /** With running peers, their catalogue could arrive before node 3 starts its bundles. */
+    private void runsItsStoredVersionWithoutPeers() throws Exception {
+        assertEquals(List.of(0, 0), List.of(node(1).stop(), node(2).stop()));
+        node(3).restart();
+        Await.untilAsserted("node 3 runs its stored version", () -> assertEquals("1 a lot", orders().get(2)));
+        assertEquals(0, node(3).stop());
+        node(1).restart();
+        node(2).restart();
+        node(1).awaitMembers(1, 2);
     }
 
     private void startNodes() throws Exception {
