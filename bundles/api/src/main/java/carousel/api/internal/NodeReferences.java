@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -94,6 +95,26 @@ public final class NodeReferences {
             }
         }
         return resolved;
+    }
+
+    /** Returns a setting that refers to a node's new id instead of its old one. Any other setting stays the same. */
+    public static Map.Entry<String, String> withNewId(String key, String value, int oldId, int newId) {
+        String id = Integer.toUnsignedString(newId);
+        Predicate<String> isOld = node -> hasId(node, List.of(oldId));
+        Matcher inKey = NODE_IN_KEY.matcher(key);
+        if (inKey.matches() && isOld.test(inKey.group(2))) {
+            return Map.entry(inKey.group(1) + id, value);
+        }
+        List<String> nodes = NODES_IN_VALUE.matcher(key).matches() ? split(value) : List.of();
+        if (nodes.stream().noneMatch(isOld)) {
+            return Map.entry(key, value);
+        }
+        return Map.entry(
+                key,
+                nodes.stream()
+                        .map(node -> isOld.test(node) ? id : node)
+                        .distinct()
+                        .collect(Collectors.joining(" ")));
     }
 
     /** Returns an error message for each setting that {@link #resolve} has found with two values for one node. */

@@ -9,6 +9,7 @@ import carousel.cluster.internal.protocol.ChangeCoordinator;
 import carousel.cluster.internal.protocol.ChangeOptions;
 import carousel.cluster.internal.protocol.ChangeParticipant;
 import carousel.cluster.internal.protocol.Edits;
+import carousel.cluster.internal.protocol.FormerIds;
 import carousel.cluster.internal.protocol.NodeRuntime;
 import carousel.cluster.internal.store.Bytes;
 import carousel.cluster.internal.store.ClusterException;
@@ -127,17 +128,20 @@ record JoinHandler(ManagedNode node, NodeStore store, NodeRuntime host) implemen
         List<String> addresses = List.of(request.addresses().split(",", -1));
         return switch (request.kind()) {
             case ADOPT -> Edits.adopt(base, request.name(), request.filesDigest(), fingerprint);
-            case PREVIEW, JOIN, PREVIEW_WITNESS, JOIN_WITNESS ->
-                Edits.withRole(
-                        Edits.join(
-                                base,
-                                request.name(),
-                                addresses,
-                                fingerprint,
-                                host.ring().members(),
-                                request.nodeId()),
+            case PREVIEW, JOIN, PREVIEW_WITNESS, JOIN_WITNESS -> {
+                Revision joined = Edits.join(
+                        base,
+                        request.name(),
+                        addresses,
+                        fingerprint,
+                        host.ring().members(),
+                        request.nodeId());
+                yield Edits.withRole(
+                        FormerIds.replaced(
+                                joined, request.name(), node.participant().history()),
                         request.name(),
                         request.kind().isWitness());
+            }
             case PREVIEW_REPLACE, REPLACE ->
                 Edits.replace(
                         base,

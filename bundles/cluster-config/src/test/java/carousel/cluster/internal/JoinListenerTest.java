@@ -10,13 +10,17 @@ import carousel.cluster.internal.net.AdmissionRequest;
 import carousel.cluster.internal.net.JoinClient;
 import carousel.cluster.internal.net.JoinToken;
 import carousel.cluster.internal.net.TlsConnection;
+import carousel.cluster.internal.protocol.Change;
+import carousel.cluster.internal.protocol.ChangeCoordinator;
 import carousel.cluster.internal.protocol.ChangeOptions;
+import carousel.cluster.internal.protocol.Edits;
 import carousel.cluster.internal.protocol.MemberReply;
 import carousel.cluster.internal.protocol.MemberRequest;
 import carousel.cluster.internal.protocol.SimulatedNodeRuntime;
 import carousel.cluster.internal.store.Bytes;
 import carousel.cluster.internal.store.ClusterException;
 import carousel.cluster.internal.store.ClusterMember;
+import carousel.cluster.internal.store.ConfigText;
 import carousel.cluster.internal.store.LocalDisk;
 import carousel.cluster.internal.store.MemberState;
 import carousel.cluster.internal.store.NodeStore;
@@ -36,6 +40,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.FutureTask;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -145,6 +150,51 @@ public class JoinListenerTest {
         Revision joined = join(token, "b", "127.0.0.2");
         Failures.expect("already been used", () -> join(token, "c", "127.0.0.3"));
         assertEquals(joined, node.participant().committed());
+    }
+
+    @Test
+    void keysWithTheOldIdOfANodeApplyWhenItJoinsAgain() throws Exception {
+        String sections = """
+                maglev {
+                    floating.db.priority.1: 2
+                    floating.db.priority.%1$d: 0
+                    floating.db.priority.22: 5
+                    floating.db.preempt_nodes: 1 %1$d 22
+                    tunnel {
+                        %1$d: 10.99.0.2
+                    }
+                    tunnel6.2: fd00::2
+                    tunnel6.4: fd00::4
+                }
+                satellites {
+                    edge {
+                        count: 2
+                        nodeid: 1001
+                        parents: %1$d
+                    }
+                }
+                """;
+        ConfigText written = ConfigText.parse(Bytes.of(sections.formatted(2)));
+        join(node.issueToken(LONG), "b", "127.0.0.2");
+        change(base -> base.with(base.text().withAppended(written, "maglev").withAppended(written, "satellites")));
+        change(base -> Edits.remove(base, List.of("b"), 1));
+
+        Revision withOther = join(node.issueToken(LONG), "c", "127.0.0.3");
+        Revision rejoined = join(node.issueToken(LONG), "b", "127.0.0.4");
+
+        assertEquals(List.of(1, 3, 4), rejoined.nodeIds());
+        assertEquals(written.settings(), settingsOfServices(withOther));
+        assertEquals(ConfigText.parse(Bytes.of(sections.formatted(4))).settings(), settingsOfServices(rejoined));
+    }
+
+    private void change(ChangeCoordinator.Edit edit) throws ClusterException {
+        node.change(Change.of(edit, ChangeOptions.NONE, "tester", "edit"), line -> {}, line -> {});
+    }
+
+    private static Set<String> settingsOfServices(Revision revision) {
+        return revision.text().settings().stream()
+                .filter(setting -> setting.startsWith("maglev") || setting.startsWith("satellites"))
+                .collect(Collectors.toSet());
     }
 
     @Test

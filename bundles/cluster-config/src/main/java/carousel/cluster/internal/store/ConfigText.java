@@ -224,6 +224,13 @@ public final class ConfigText {
         return new ConfigText(edited);
     }
 
+    /** Replaces the key and the value of one line. All lines keep their indexes. */
+    public ConfigText withReplaced(Section section, Item item, String key, String value) {
+        List<String> edited = copyOfLines();
+        edited.set(item.line(), line(section, lines.get(item.line()).indent(), key + ": " + value));
+        return new ConfigText(edited);
+    }
+
     /** Removes a key from all sections with this path. */
     public ConfigText without(String path, String key) {
         return without(sections(path), key);
