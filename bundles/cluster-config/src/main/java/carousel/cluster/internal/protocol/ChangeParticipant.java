@@ -373,8 +373,8 @@ public final class ChangeParticipant {
     }
 
     /**
-     * Stops this node after its removal, moves its configuration aside so that it cannot start again, and erases its
-     * key and its join secrets.
+     * Stops this node after its removal, and erases its key, its join secrets and its configuration, which has the
+     * applications' passwords. A configuration that was edited by hand exists nowhere else, so it is only moved aside.
      *
      * @return whether this call has erased the key. Files that now belong to another cluster stay as they are
      */
@@ -387,10 +387,14 @@ public final class ChangeParticipant {
         try {
             if (ownsFiles) {
                 LOG.warn(
-                        "This node was removed from the cluster. It renames {} to *.removed, erases the cluster key,"
-                                + " and stops",
+                        "This node was removed from the cluster. It erases {} and the cluster key, and stops",
                         store.configuration());
-                store.moveAside(store.configuration(), ".removed");
+                if (store.isTextEdited(state)) {
+                    store.moveAside(store.configuration(), ".removed")
+                            .ifPresent(copy -> LOG.warn("The file was edited by hand, so it is kept as {}", copy));
+                } else {
+                    store.disk().delete(store.configuration());
+                }
                 eraseSecrets();
                 store.eraseKey(state);
             }

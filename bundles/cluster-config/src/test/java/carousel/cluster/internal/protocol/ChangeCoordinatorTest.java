@@ -132,7 +132,7 @@ class ChangeCoordinatorTest {
         first.change(remove("n3"));
         first.change(cluster.rotateKey());
         cluster.healAndCheck();
-        assertEquals(Map.of(Path.of(CONFIGURATION + ".removed"), before.text().bytes()), cluster.node(3).files);
+        assertEquals(Map.of(), cluster.node(3).files);
         cluster.join(first, "n3");
         assertEquals(List.of(1, 2, 4), cluster.newest().nodeIds());
     }

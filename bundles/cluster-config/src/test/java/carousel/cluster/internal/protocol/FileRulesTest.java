@@ -12,6 +12,7 @@ import carousel.cluster.internal.store.ClusterCodec;
 import carousel.cluster.internal.store.ClusterException;
 import carousel.cluster.internal.store.Revision;
 import java.nio.file.Path;
+import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -86,7 +87,17 @@ class FileRulesTest {
 
         assertTrue(send(Kind.RETIRE, BASE).isOk());
 
-        assertEquals(Set.of(Path.of(CONFIGURATION + ".removed")), node.files.keySet());
+        assertEquals(Set.of(), node.files.keySet());
+    }
+
+    @Test
+    void removedNodeKeepsAConfigurationThatWasEditedByHand() {
+        Bytes edited = BASE.text().with("totem", "token", "7000").bytes();
+        node.files.put(CONFIGURATION, edited);
+
+        assertTrue(send(Kind.RETIRE, BASE).isOk());
+
+        assertEquals(Map.of(Path.of(CONFIGURATION + ".removed"), edited), node.files);
     }
 
     @Test
@@ -99,6 +110,6 @@ class FileRulesTest {
 
         assertTrue(send(Kind.RETIRE, BASE).isOk());
 
-        assertEquals(Set.of(Path.of(CONFIGURATION + ".removed"), otherKey), node.files.keySet());
+        assertEquals(Set.of(otherKey), node.files.keySet());
     }
 }
