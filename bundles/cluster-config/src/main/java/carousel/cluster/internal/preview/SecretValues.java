@@ -33,7 +33,10 @@ final class SecretValues {
             Pattern.compile("(?i)(" + SECRET_WORD + "=)" + ARGUMENT),
             Pattern.compile("(?i)(?<![\\w.-])(-[\\w.-]*" + SECRET_WORD + "\\s++)(?!-)" + ARGUMENT),
             Pattern.compile("(?i)((?:authorization|[\\w-]-" + SECRET_WORD + "):\\s*+(?:bearer |basic )?+)" + ARGUMENT),
-            Pattern.compile("(\\bcurl\\b.*\\s(?:-u|--user)\\s++[^\\s:]++:)" + ARGUMENT));
+            Pattern.compile("(\\bcurl\\b.*\\s(?:-u|--user)\\s++[^\\s:]++:)" + ARGUMENT),
+            // These short options have other meanings in other programs, as in "mkdir -p".
+            Pattern.compile("(\\b(?:mysql|mariadb)[\\w-]*+(?=\\s).*?\\s-p)" + ARGUMENT),
+            Pattern.compile("(\\b(?:redis|valkey)-cli\\b.*?\\s-a\\s++)" + ARGUMENT));
 
     private SecretValues() {}
 

@@ -250,6 +250,9 @@ class SettingsDiffTest {
             sam.application[a].command         | env PGPASSWORD=a&b run --api-key=x -v | env PGPASSWORD=*** run --api-key=*** -v
             sam.application[a].command         | run --keyfile /k --no-auth --key-dir d | run --keyfile /k --no-auth --key-dir d
             sam.application[a].java_options    | -Ddb.password=x -Xmx1g                | -Ddb.password=*** -Xmx1g
+            sam.application[a].health          | mysqladmin -uroot -px -P3306 ping     | mysqladmin -uroot -p*** -P3306 ping
+            sam.application[a].health          | redis-cli -p 6379 -a x ping           | redis-cli -p 6379 -a *** ping
+            sam.application[a].command         | run -p80 -a all                       | run -p80 -a all
             maglev.command.auth                | curl -u me:x -H "Authorization: Bearer x" | curl -u me:*** -H "Authorization: Bearer ***"
             """)
     void hidesOnlySecrets(String name, String value, String shown) {
