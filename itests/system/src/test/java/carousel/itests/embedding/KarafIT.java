@@ -68,10 +68,10 @@ class KarafIT {
     void featureStartsOneNodeCluster() throws Exception {
         awaitMembers(1);
         assertContains("The event loop runs on epoll", karaf.log());
-        assertTrue(Files.exists(karaf.file("data/carousel/ringid_1")));
+        assertTrue(Files.exists(karaf.file("carousel/ringid_1")));
         assertEquals(
                 "",
-                karaf.program("find", karaf.file("data/carousel").toString(), "-type", "s"),
+                karaf.program("find", karaf.file("carousel").toString(), "-type", "s"),
                 "no shell besides Karaf's");
         assertContains("unrecognized option '--nonsense'", karaf.shell("carousel:ring --nonsense"));
         assertContains("cpg members GROUP", karaf.shell("carousel:cpg -h | grep members"));

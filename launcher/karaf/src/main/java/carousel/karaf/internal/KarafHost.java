@@ -1,6 +1,7 @@
 package carousel.karaf.internal;
 
 import carousel.api.process.ThreadPools;
+import java.nio.file.Path;
 import java.util.Map;
 import java.util.function.IntConsumer;
 import org.osgi.annotation.bundle.Header;
@@ -25,7 +26,9 @@ public final class KarafHost implements BundleActivator {
     @Override
     public void start(BundleContext context) {
         setDefault(context, "carousel.conf", context.getProperty("karaf.etc") + "/corosync.conf");
-        setDefault(context, "carousel.state", context.getProperty("karaf.data") + "/carousel");
+        Path state = StateDirectory.of(
+                Path.of(context.getProperty("karaf.base")), Path.of(context.getProperty("karaf.data")));
+        setDefault(context, "carousel.state", state.toString());
         // Carousel's own shell server would bypass Karaf's users and roles.
         setDefault(context, "carousel.shell.server", "false");
         // Use a new thread: the caller is the event loop or the engine's startup, and stopping the engine waits for
