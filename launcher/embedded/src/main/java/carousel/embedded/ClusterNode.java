@@ -117,7 +117,10 @@ public final class ClusterNode implements AutoCloseable {
         ClusterNode node = new ClusterNode(framework, providers, home, deadline.timeout());
         boolean ready = false;
         try {
-            node.framework.await(inRing, deadline.remaining().toMillis(), "The node did not join a ring");
+            node.framework.await(
+                    inRing,
+                    deadline.remaining().toMillis(),
+                    "The node did not join a ring within " + deadline.timeout().toMillis() + " ms.");
             NodeStatus status = node.awaitStatus(deadline);
             checkAddresses(status);
             check.accept(node.service(ConfigurationReader.class));

@@ -119,6 +119,16 @@ class ClusterNodeTest {
     }
 
     @Test
+    void startReportsItsWholeTimeoutInsteadOfTheRest() {
+        NodeBuilder builder = inMemory("hasty", one, two).localAddress(one).timeout(Duration.ofMillis(1));
+
+        String error = String.valueOf(
+                assertThrows(IllegalStateException.class, builder::start).getMessage());
+
+        assertTrue(error.contains(" 1 ms"), error);
+    }
+
+    @Test
     void onlyMembersWithSameKeyFormRing() throws InterruptedException {
         NodeBuilder builder = inMemory("sealed", one, two);
         byte[] key = new byte[128];

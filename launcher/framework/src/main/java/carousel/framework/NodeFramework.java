@@ -187,7 +187,10 @@ public final class NodeFramework {
         framework.start();
         CountDownLatch up = new CountDownLatch(1);
         framework.adapt(FrameworkStartLevel.class).setStartLevel(top, event -> up.countDown());
-        await(up, startTimeoutMillis, "The bundles of " + identity + " did not start");
+        await(
+                up,
+                startTimeoutMillis,
+                "The bundles of " + identity + " did not start within " + startTimeoutMillis + " ms.");
         if (!errors.isEmpty()) {
             throw new IllegalStateException("Some bundles of " + identity + " failed to start: " + errors);
         }
@@ -196,15 +199,14 @@ public final class NodeFramework {
     /**
      * Waits for a step of the node's startup.
      *
-     * @param timeoutMessage the beginning of the exception message for a timeout
+     * @param timeoutMessage the first sentence of the exception message for a timeout
      * @throws IllegalStateException on timeout, or if the node has exited by itself
      */
     public void await(CountDownLatch event, long timeoutMillis, String timeoutMessage) throws InterruptedException {
         long deadlineNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeoutMillis);
         while (!event.await(POLL_MILLIS, TimeUnit.MILLISECONDS) && exitStatus().isEmpty()) {
             if (System.nanoTime() - deadlineNanos > 0) {
-                throw new IllegalStateException(
-                        timeoutMessage + " within " + timeoutMillis + " ms." + (errors.isEmpty() ? "" : " " + errors));
+                throw new IllegalStateException(timeoutMessage + (errors.isEmpty() ? "" : " " + errors));
             }
         }
         if (exitStatus().isPresent()) {
