@@ -13,6 +13,7 @@ require($0 =~ s/stop-order\.pl$/sessions.pl/r);
 my %SIGNAL_NUMBERS =
     (HUP => 1, INT => 2, QUIT => 3, ABRT => 6, USR1 => 10, USR2 => 12, ALRM => 14, TERM => 15, WINCH => 28, PWR => 30);
 my $POLL_SECONDS = 0.05;
+my $O_NONBLOCK = 04000;
 
 my ($signal, @targets) = @ARGV;
 my $adds_hangup = $signal =~ s/,HUP$//;
@@ -25,13 +26,28 @@ sub send_signal {
     return $count;
 }
 
-# A process that reads its signals with signalfd or sigwait blocks them.
-sub has_handler {
-    return grep { hex($_) >> ($signal - 1) & 1 } read_proc("$_[0]/status") =~ /^Sig(?:Cgt|Blk):\s*\w*(\w{8})$/mg;
-}
-
 sub open_file {
     return readlink("/proc/$_[0]/fd/$_[1]") // '';
+}
+
+sub numbered_entries {
+    opendir my $directory, "/proc/$_[0]" or return;
+    return grep { /^\d+$/ } readdir $directory;
+}
+
+sub is_in_signal_set {
+    my ($pid, $set) = @_;
+    return read_proc("$pid/status") =~ /^$set:\s*\w*(\w{8})$/m && hex($1) >> ($signal - 1) & 1;
+}
+
+# A process that reads its signals with signalfd or sigwait blocks them. A blocked signal alone is no handler: a shell
+# also blocks it while it starts a command, and would die of it afterwards.
+sub has_handler {
+    my ($pid) = @_;
+    return 1 if is_in_signal_set($pid, 'SigCgt');
+    return if !is_in_signal_set($pid, 'SigBlk');
+    return grep({ open_file($pid, $_) eq 'anon_inode:[signalfd]' } numbered_entries("$pid/fd"))
+        || grep({ read_proc("$pid/task/$_/wchan") =~ /sigtimedwait/ } numbered_entries("$pid/task"));
 }
 
 sub writes_to {
@@ -98,10 +114,22 @@ sub awaits_only_readers {
     return @$children && !grep({ !$is_waiting{$_} } @$children) && read_proc("$pid/wchan") eq 'do_wait';
 }
 
+# The pipe is examined first, because a reader that has just emptied it is still running.
+sub has_unfinished_input {
+    my ($pid) = @_;
+    return if open_file($pid, $descriptor{$pid}) ne $pipe{$pid};
+    sysopen my $input, "/proc/$pid/fd/$descriptor{$pid}", $O_NONBLOCK or return;
+    vec(my $readable = '', fileno $input, 1) = 1;
+    return select($readable, undef, undef, 0) > 0
+        || read_proc("$pid/status") =~ /^State:\s*[RD]/m
+        || read_proc("$pid/wchan") =~ /pipe_write/;
+}
+
 sub release_readers {
     for my $pid (keys %is_waiting) {
         my @writers = grep { writes_to($_, $pipe{$pid}) } @{ $writers{$pid} };
         next if grep { !awaits_only_readers($_) } @writers;
+        next if @writers && has_unfinished_input($pid);
         delete $is_waiting{$pid};
         # The id may belong to another process by now.
         send_signal($pid) if open_file($pid, $descriptor{$pid}) eq $pipe{$pid} && (@writers || has_handler($pid));

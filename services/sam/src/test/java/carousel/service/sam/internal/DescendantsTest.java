@@ -32,6 +32,29 @@ class DescendantsTest {
             until [ -e detached ]; do sleep 0.01; done
             """;
 
+    /** Leaves the last line in the pipe until after the server's exit, as any reader can on a busy machine. */
+    private static final String SLOW_READER = """
+            $| = 1;
+            print scalar <STDIN>;
+            sleep 2;
+            print while <STDIN>;
+            """;
+
+    /** Blocks SIGTERM at the end of its input, as a shell does while it starts a command, or to read a signalfd. */
+    private static final String BLOCKING_READER = """
+            use POSIX;
+            $| = 1;
+            my $term = POSIX::SigSet->new(SIGTERM);
+            sigprocmask(SIG_BLOCK, $term);
+            my $mask = pack 'Q', 1 << SIGTERM - 1;
+            my $signals = @ARGV && syscall((uname)[4] eq 'aarch64' ? 74 : 289, -1, $mask, 8, 0);
+            print scalar <STDIN>;
+            my @rest = <STDIN>;
+            $signals ? POSIX::read($signals, my $info, 128) : sleep 1;
+            sigprocmask(SIG_UNBLOCK, $term);
+            print @rest;
+            """;
+
     @TempDir
     Path directory;
 
@@ -102,6 +125,9 @@ class DescendantsTest {
             TERM : mkfifo log; cat < log & exec $server > log
             TERM : mkfifo log; cat log & exec $server > log
             TERM : exec bash -c "exec > >(cat); trap 'wait; exit' TERM; $server & wait \\$!"
+            TERM : exec bash -c "exec > >(exec $slow); trap 'wait; exit' TERM; $server & wait \\$!"
+            TERM : $server | $blocking
+            TERM : $server | $blocking signalfd
             TERM : sleep 600 | $server
             TERM : setsid sh -c "$server | cat" & wait
             INT  : $server | cat & wait
@@ -113,7 +139,11 @@ class DescendantsTest {
                 print "ready\\n";
                 sleep 1 while 1;
                 """);
-        Path wrapper = Files.writeString(directory.resolve("app.sh"), "server='perl " + server + "'\n" + pipeline);
+        Path slow = Files.writeString(directory.resolve("slow.pl"), SLOW_READER);
+        Path blocking = Files.writeString(directory.resolve("blocking.pl"), BLOCKING_READER);
+        Path wrapper = Files.writeString(
+                directory.resolve("app.sh"),
+                "server='perl %s' slow='perl %s' blocking='perl %s'\n%s".formatted(server, slow, blocking, pipeline));
         node.configure("command: sh " + wrapper, "warn_signal: " + signal);
         node.await(() -> node.output().contains("ready"));
         node.stop();
