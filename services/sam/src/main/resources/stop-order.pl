@@ -136,9 +136,15 @@ sub release_readers {
     }
 }
 
+# A shell that saw its child die before its own signal would continue with its next command, which would get no signal.
+sub parents_first {
+    my %family_size = map { $_ => scalar(my @family = with_descendants($processes, $_)) } @_;
+    return sort { $family_size{$b} <=> $family_size{$a} } @_;
+}
+
 # A unit's own ExecStop may have signalled su already, which therefore must not run until its children have exited.
 kill 'STOP', @su;
-send_signal((grep { !$is_waiting{$_} } keys %is_recipient), newcomers());
+send_signal(parents_first(grep { !$is_waiting{$_} } keys %is_recipient), newcomers());
 while (%is_waiting || @su) {
     select undef, undef, undef, $POLL_SECONDS;
     $processes = read_processes(all_pids());

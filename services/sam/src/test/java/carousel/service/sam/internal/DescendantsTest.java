@@ -152,6 +152,33 @@ class DescendantsTest {
     }
 
     @Test
+    void wrapperOfAPipelineGetsTheSignalBeforeItsChild() throws Exception {
+        Files.writeString(directory.resolve("PrintKills.pm"), """
+                *CORE::GLOBAL::kill = sub { print "$_\\n" for @_[1 .. $#_]; CORE::kill @_ };
+                1;
+                """);
+        Path wrappers = Files.writeString(directory.resolve("wrappers.sh"), """
+                echo $$
+                if [ "$1" -gt 1 ]; then sh "$0" $(($1 - 1)); else sh -c 'echo $$; exec sleep 600' | cat; fi
+                exit
+                """);
+        Process outermost = new ProcessBuilder("setsid", "sh", wrappers.toString(), "8").start();
+        List<String> parentsFirst = outermost.inputReader().lines().limit(9).toList();
+        List<ProcessHandle> descendants = outermost.descendants().toList();
+        try {
+            Path script =
+                    Path.of(DescendantsTest.class.getResource("/stop-order.pl").toURI());
+            Process sender = new ProcessBuilder(
+                            "perl", "-I" + directory, "-MPrintKills", script.toString(), "TERM", "-" + outermost.pid())
+                    .start();
+            assertEquals(parentsFirst, sender.inputReader().readAllLines());
+        } finally {
+            outermost.destroyForcibly();
+            descendants.forEach(ProcessHandle::destroyForcibly);
+        }
+    }
+
+    @Test
     void processesThatFeedEachOtherDoNotWaitForEachOther() throws Exception {
         Path wrapper = Files.writeString(
                 directory.resolve("app.sh"), "mkfifo back; cat <> back | { echo ready >&2; exec cat; } > back");
