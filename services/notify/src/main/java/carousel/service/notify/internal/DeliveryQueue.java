@@ -232,6 +232,7 @@ final class DeliveryQueue implements AutoCloseable {
         feedback.deliveryEnded(System.nanoTime(), true);
         flood.accepted(entry.notification.event(), System.nanoTime());
         backlog.accepted(entry);
+        notifyAll(); // for awaitDelivery
         if (!loggedFailures.isEmpty()) {
             loggedFailures.clear();
             log.info("{} is accepting events again.", name);
@@ -244,6 +245,7 @@ final class DeliveryQueue implements AutoCloseable {
     }
 
     private synchronized Result failed(Entry entry, DeliveryException failure, long startNanos) {
+        notifyAll(); // for awaitDelivery
         Kind kind = failure.kind();
         feedback.deliveryEnded(System.nanoTime(), kind == Kind.REJECTED || kind == Kind.FAILED);
         if (kind == Kind.REJECTED || (kind != Kind.UNAVAILABLE && entry.isOvertaken)) {
@@ -295,6 +297,24 @@ final class DeliveryQueue implements AutoCloseable {
     synchronized void takeOver(List<Notification> undelivered) {
         undelivered.forEach(notification -> backlog.add(new Entry(notification, false)));
         notifyAll();
+    }
+
+    /**
+     * Waits until the backlog is empty, or until the deadline of {@link System#nanoTime}. Does not wait for a receiver
+     * that is failing, because an outage would then delay every stop.
+     */
+    synchronized void awaitDelivery(long deadlineNanos) {
+        try {
+            while (backlog.size() > 0 && loggedFailures.isEmpty()) {
+                long leftNanos = deadlineNanos - System.nanoTime();
+                if (leftNanos <= 0) {
+                    return;
+                }
+                NANOSECONDS.timedWait(this, leftNanos);
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
     }
 
     /** Stops like {@link #close}, but returns the backlog. It includes an event whose delivery was interrupted. */

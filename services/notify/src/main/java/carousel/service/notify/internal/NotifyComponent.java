@@ -50,6 +50,9 @@ public final class NotifyComponent {
     private static final Path HOST_NAME = Path.of("/proc/sys/kernel/hostname");
     private static final long IDLE_THREAD_SECONDS = 60;
 
+    /** How long a stop waits for all receivers together. A node's last events arise just before it stops. */
+    private static final Duration LAST_DELIVERIES = Duration.ofSeconds(2);
+
     /**
      * The last sequence number of each receiver. It is static because OSGi recreates the component when a service
      * that it needs restarts.
@@ -237,6 +240,8 @@ public final class NotifyComponent {
     synchronized void deactivate() {
         isClosed = true;
         stopWatching();
+        long deadlineNanos = System.nanoTime() + LAST_DELIVERIES.toNanos();
+        subscriptions.forEach(subscription -> subscription.outbox().awaitDelivery(deadlineNanos));
         threads.shutdown();
         subscriptions.forEach(subscription -> subscription.outbox().close());
         dropUndelivered("notifications are stopping");

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.LongStream;
@@ -81,6 +82,38 @@ class DeliveryQueueTest {
             next.takeOver(previous.handOver());
             assertEquals(range(1, 3), awaitAccepted(3));
         }
+    }
+
+    /** The test holds the outbox's lock, so no event can be delivered before the wait has begun. */
+    @Test
+    void stopWaitsForTheEventsOfAWorkingReceiver() {
+        try (DeliveryQueue outbox = outbox(notification -> accepted.add(notification.sequence()))) {
+            synchronized (outbox) {
+                add(outbox, 3);
+                outbox.awaitDelivery(System.nanoTime() + TimeUnit.DAYS.toNanos(1));
+                assertEquals(range(1, 3), List.copyOf(accepted));
+            }
+        }
+    }
+
+    @Test
+    void stopDoesNotWaitForAFailingReceiver() throws InterruptedException {
+        try (DeliveryQueue outbox = outbox(_ -> {
+            throw new DeliveryException(Kind.UNAVAILABLE, "down");
+        })) {
+            add(outbox, 3);
+            outbox.awaitDelivery(System.nanoTime() + TimeUnit.DAYS.toNanos(1));
+        }
+        assertEquals("Dropped 3 events for test because notifications are stopping.", awaitLine("Dropped"));
+    }
+
+    @Test
+    void stopGivesUpOnAHangingReceiverAtTheDeadline() throws InterruptedException {
+        try (DeliveryQueue outbox = outbox(_ -> new Semaphore(0).acquire())) {
+            add(outbox, 3);
+            outbox.awaitDelivery(System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(1));
+        }
+        assertEquals("Dropped 3 events for test because notifications are stopping.", awaitLine("Dropped"));
     }
 
     /** The receiver recovers during a backoff, that is, just before an attempt for the oldest event. */
