@@ -209,7 +209,7 @@ public final class AddressKeeper implements ReconcileStep, FloatingHost {
             while (!isStopped) {
                 isWoken |= wakeups.drainPermits() > 0;
                 boolean wasQuorate = isQuorate.getAsBoolean();
-                boolean wasResting = rest != null;
+                boolean wasSlowed = isSlowed();
                 Rest current = isWoken ? null : rest;
                 long passMillis = current != null && keep(current, wasQuorate)
                         ? current.intervalMillis(passedNanos)
@@ -221,7 +221,7 @@ public final class AddressKeeper implements ReconcileStep, FloatingHost {
                     long intervalNanos = TimeUnit.MILLISECONDS.toNanos(intervalMillis);
                     isWoken = !timer.await(
                             wasQuorate ? limitedToLease(intervalNanos) : intervalNanos,
-                            wasResting || rest != null,
+                            wasSlowed || isSlowed(),
                             needsPolls,
                             wasQuorate);
                 }
@@ -231,6 +231,10 @@ public final class AddressKeeper implements ReconcileStep, FloatingHost {
         }
         pass(isQuorate.getAsBoolean());
         closeNetwork();
+    }
+
+    private boolean isSlowed() {
+        return rest != null && rest.isSlowed();
     }
 
     private FloatingNetwork currentNetwork() throws IOException {
@@ -337,7 +341,6 @@ public final class AddressKeeper implements ReconcileStep, FloatingHost {
                     .collect(Collectors.toSet())));
             publish(pass.ability(), all);
             boolean isResting = restGuard.endPass(pass.mayRest());
-            memory.leases.setResting(isResting);
             if (pass.isUrgent()) {
                 return URGENT_INTERVAL_MILLIS;
             }

@@ -27,9 +27,6 @@ final class AddressLeases {
     /** A pass this long before a renewal is due makes it, which saves a pass and keeps the renewals together. */
     private static final long EARLY_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
-    /** The same at rest, where the renewal would otherwise need a pass between two rounds of probes. */
-    private static final long EARLY_AT_REST_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
-
     private static final int MAX_NAMED_ADDRESSES = 3;
 
     private record Renewal(Lifetime lifetime, long nanos) {
@@ -47,11 +44,6 @@ final class AddressLeases {
     private final Map<Lease, Renewal> renewals = new LinkedHashMap<>();
     private final Map<InetAddress, Loss> losses = new LinkedHashMap<>();
     private boolean isPermitted;
-    private boolean isResting;
-
-    void setResting(boolean isNowResting) {
-        isResting = isNowResting;
-    }
 
     /** Returns the kernel's error if it lets this process add no address, so that a spare knows before a takeover. */
     Optional<String> denial(FloatingNetwork network) {
@@ -82,9 +74,7 @@ final class AddressLeases {
     /** Returns whether an address must be added or renewed now. */
     boolean isDue(Lease lease, Lifetime wanted, long nowNanos) {
         Renewal last = renewals.get(lease);
-        long halfNanos = TimeUnit.MILLISECONDS.toNanos(wanted.renewalMillis()) / 2;
-        long earlyNanos = isResting ? Math.min(EARLY_AT_REST_NANOS, halfNanos) : EARLY_NANOS;
-        if (last == null || last.nanosUntilNext(nowNanos) <= earlyNanos) {
+        if (last == null || last.nanosUntilNext(nowNanos) <= EARLY_NANOS) {
             return true;
         }
         // The seconds of a singleton's address vary with the rest of the lease, which is no reason for a renewal.

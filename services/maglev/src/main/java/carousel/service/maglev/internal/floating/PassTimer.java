@@ -21,7 +21,7 @@ record PassTimer(
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
     /**
-     * Returns the interval that replaces a regular one at rest.
+     * Returns the interval that replaces a regular one at rest, on a node that owns no address.
      *
      * <p>At the regular interval, a failed node gets its second probe within two intervals: one until the first probe,
      * and one until a pass misses the response. At rest, {@link #await} misses it after one poll, so the rounds can be

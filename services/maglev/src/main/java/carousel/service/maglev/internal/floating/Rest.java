@@ -38,11 +38,22 @@ record Rest(
             }
         }
         survey.repeatProbes(memory.budget, nowNanos);
-        return memory.budget.send(nowNanos);
+        // At the regular interval, a pass could not send the remaining probes any sooner than the next step.
+        return memory.budget.send(nowNanos) || !isSlowed();
+    }
+
+    /**
+     * Returns whether the steps are further apart than regular passes. Those of an owner are not. It learns of a suspend
+     * or a blocked event loop only in a step, and its successor waits until it has removed its addresses.
+     */
+    boolean isSlowed() {
+        return assignment.owned().isEmpty();
     }
 
     /** Returns the time until {@link #keep} must be called. */
     long intervalMillis(long nowNanos) {
-        return PassTimer.restMillis(regularMillis, survey.nanosSinceRound(nowNanos), endNanos - nowNanos);
+        return isSlowed()
+                ? PassTimer.restMillis(regularMillis, survey.nanosSinceRound(nowNanos), endNanos - nowNanos)
+                : regularMillis;
     }
 }

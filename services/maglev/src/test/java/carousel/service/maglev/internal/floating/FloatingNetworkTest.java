@@ -10,6 +10,9 @@ import carousel.api.internal.NodeNames;
 import carousel.service.maglev.internal.balancer.packet.Packets;
 import carousel.service.maglev.internal.floating.FloatingHost.Assignment;
 import carousel.service.maglev.internal.floating.FloatingNetwork.Lease;
+import carousel.service.maglev.internal.floating.ProbeBudget.Offer;
+import carousel.service.maglev.internal.floating.ProbeBudget.Pace;
+import carousel.service.maglev.internal.floating.ProbeBudget.Purpose;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.charset.StandardCharsets;
@@ -66,6 +69,7 @@ class FloatingNetworkTest {
                 Program program = new Program(network);
                 program.renewalIsNoChangeButRemovalIs();
                 program.restRenewsAnAddressButNeverRestoresIt();
+                program.probesOverTheLimitEndOnlyASlowedRest();
                 program.seesTheChangeWhoseEventWasDropped();
                 program.seesALostCarrierSoonAfterAnotherChange();
             }
@@ -117,6 +121,24 @@ class FloatingNetworkTest {
             run("ip", "address", "delete", "192.0.2.10/32", "dev", "eth0");
             assertFalse(rest.keep(_ -> longer, nowNanos + TimeUnit.SECONDS.toNanos(2)));
             run("sh", "-c", "! ip address show dev eth0 | grep 192.0.2.10/");
+        }
+
+        private void probesOverTheLimitEndOnlyASlowedRest() throws IOException {
+            settle();
+            assertFalse(keepsRestWithSixProbes(Set.of()));
+            assertTrue(keepsRestWithSixProbes(Set.of("a")));
+        }
+
+        private boolean keepsRestWithSixProbes(Set<String> owned) throws IOException {
+            Assignment none = Assignment.NONE;
+            Assignment assignment = new Assignment(owned, 0, true, Map.of(), none.peers(), none.links(), Set.of());
+            FloatingPass.Memory memory = new FloatingPass.Memory(new RestGuard(() -> {}));
+            for (int i = 0; i < 6; i++) {
+                memory.budget.offer(1, new Offer(Pace.ROUTINE, Purpose.NODE_OR_GATEWAY, 0, _ -> {}));
+            }
+            LinkSurvey survey = new LinkSurvey(network, assignment, NodeNames.NONE);
+            return new Rest(memory, network, survey, assignment, Map.of(), 500, nowNanos + 1)
+                    .keep(_ -> Lifetime.UNCONTESTED, nowNanos);
         }
 
         private void seesTheChangeWhoseEventWasDropped() throws IOException, InterruptedException {

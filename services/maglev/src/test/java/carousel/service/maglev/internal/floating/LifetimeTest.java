@@ -93,14 +93,6 @@ class LifetimeTest {
     }
 
     @Test
-    void renewsAtRestInThePassOfTheLastRoundOfProbes() {
-        leases.setResting(true);
-        leases.renewed(ADDRESS, SHORT, 0);
-        assertFalse(leases.isDue(ADDRESS, SHORT, millis(250)));
-        assertTrue(leases.isDue(ADDRESS, SHORT, millis(750)));
-    }
-
-    @Test
     void reportsMissingAddressWithItsCauseForThirtySeconds() {
         leases.renewed(ADDRESS, SHORT, 0);
         leases.compare(Set.of(), millis(500));

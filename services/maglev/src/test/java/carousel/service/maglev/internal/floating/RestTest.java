@@ -4,14 +4,17 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import carousel.api.internal.NodeNames;
 import carousel.service.maglev.internal.balancer.packet.Packets;
 import carousel.service.maglev.internal.common.agreement.LinkReport.Link;
 import carousel.service.maglev.internal.common.agreement.LinkReport.Reach;
+import carousel.service.maglev.internal.floating.FloatingHost.Assignment;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.LongSummaryStatistics;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -194,6 +197,37 @@ class RestTest {
         assertEquals(0, spare.countDueProbes(roundNanos + TimeUnit.MILLISECONDS.toNanos(200)));
         spare.peers.put(2, spare.asPeer(owner.pass()));
         assertEquals(1, spare.countDueProbes(roundNanos + TimeUnit.MILLISECONDS.toNanos(250)));
+    }
+
+    /**
+     * A longer step would delay the removal of the address after a suspend, or while the event loop is blocked. After an
+     * earlier renewal, the address of a killed owner would expire later.
+     */
+    @Test
+    void ownerAtRestStepsAndRenewsAtTheRegularTimes() throws IOException {
+        Assignment none = Assignment.NONE;
+        Assignment owner = new Assignment(Set.of("a"), 0, true, Map.of(), none.peers(), none.links(), Set.of());
+        FloatingNetwork.Lease address = new FloatingNetwork.Lease(Packets.address("192.0.2.10"), 32, 2);
+        Lifetime lifetime = new Lifetime(5, 1000);
+        FloatingPass.Memory memory = new FloatingPass.Memory(new RestGuard(() -> {}));
+        List<Long> stepMillis = new ArrayList<>();
+        List<Long> renewalMillis = new ArrayList<>();
+        try (FloatingNetwork network = FloatingNetwork.open()) {
+            LinkSurvey survey = new LinkSurvey(network, owner, NodeNames.NONE);
+            Rest rest = new Rest(memory, network, survey, owner, Map.of(), 500, TimeUnit.SECONDS.toNanos(6));
+            for (long millis = 0; millis <= 3000; ) {
+                long nanos = TimeUnit.MILLISECONDS.toNanos(millis);
+                stepMillis.add(millis);
+                if (memory.leases.isDue(address, lifetime, nanos)) {
+                    memory.leases.renewed(address, lifetime, nanos);
+                    renewalMillis.add(millis);
+                }
+                millis += memory.leases.millisUntilRenewal(nanos, rest.intervalMillis(nanos));
+            }
+            assertEquals(750, new Rest(memory, network, survey, none, Map.of(), 500, Long.MAX_VALUE).intervalMillis(0));
+        }
+        assertEquals(List.of(0L, 500L, 1000L, 1500L, 2000L, 2500L, 3000L), stepMillis);
+        assertEquals(List.of(0L, 1000L, 2000L, 3000L), renewalMillis);
     }
 
     @Test
