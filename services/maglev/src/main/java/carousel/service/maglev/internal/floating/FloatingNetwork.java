@@ -20,6 +20,7 @@ import java.net.InetAddress;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -79,6 +80,9 @@ public final class FloatingNetwork implements AutoCloseable {
     /** Null if the kernel denies the subscription. Each refresh then reads the snapshot. */
     private final @Nullable NetlinkEvents events;
 
+    /** The indexes of the interfaces that {@link #place} has selected from this snapshot. */
+    private final Set<Integer> placedLinks = new HashSet<>();
+
     private HostNetwork host = new HostNetwork(List.of(), List.of());
 
     /** The addresses that are not leases. */
@@ -92,7 +96,7 @@ public final class FloatingNetwork implements AutoCloseable {
     /** The TUN device whose routing table is known to have no standby routes, or an empty string. */
     private String deviceWithoutRoutes = "";
 
-    private FloatingNetwork(Netlink netlink, @Nullable NetlinkEvents events) {
+    FloatingNetwork(Netlink netlink, @Nullable NetlinkEvents events) {
         this.netlink = netlink;
         this.events = events;
     }
@@ -113,13 +117,14 @@ public final class FloatingNetwork implements AutoCloseable {
      */
     public boolean refresh(long nowNanos) throws IOException {
         boolean hasEvent = events == null || events.discard();
-        if (!hasEvent && isQuiet) {
+        if (!hasEvent && isQuiet && !hasLostCarrier()) {
             return false;
         }
         isQuiet = false; // in case the read fails
         HostNetwork next = HostNetwork.read(netlink);
         if (!next.equals(host)) {
             host = next;
+            placedLinks.clear();
             changedNanos = nowNanos;
             hostAddresses = host.addresses().stream()
                     .filter(own -> own.metric() != LEASE_METRIC)
@@ -132,6 +137,16 @@ public final class FloatingNetwork implements AutoCloseable {
         }
         isQuiet = events != null && nowNanos - changedNanos >= EVENT_DELAY_NANOS;
         return true;
+    }
+
+    /** A change in another network namespace also delays the kernel's report, but causes no event in this one. */
+    private boolean hasLostCarrier() throws IOException {
+        for (int index : placedLinks) {
+            if (!HostNetwork.hasCarrier(netlink, index)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** Returns whether nothing has changed lately, so that the kernel will report the next change immediately. */
@@ -155,6 +170,7 @@ public final class FloatingNetwork implements AutoCloseable {
         if (!link.hasCarrier()) {
             throw new IOException("The interface " + link.name() + " is down. Bring it up, and check its cable.");
         }
+        placedLinks.add(link.index());
         Optional<InetAddress> own = subnets(address)
                 .filter(subnet -> subnet.link() == link.index())
                 .map(Address::address)

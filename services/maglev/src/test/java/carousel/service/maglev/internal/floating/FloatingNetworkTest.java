@@ -8,6 +8,8 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import carousel.api.internal.NodeNames;
 import carousel.service.maglev.internal.balancer.packet.Packets;
+import carousel.service.maglev.internal.common.host.Netlink;
+import carousel.service.maglev.internal.common.host.NetlinkEvents;
 import carousel.service.maglev.internal.floating.FloatingHost.Assignment;
 import carousel.service.maglev.internal.floating.FloatingNetwork.Lease;
 import carousel.service.maglev.internal.floating.ProbeBudget.Offer;
@@ -72,6 +74,11 @@ class FloatingNetworkTest {
                 program.probesOverTheLimitEndOnlyASlowedRest();
                 program.seesTheChangeWhoseEventWasDropped();
                 program.seesALostCarrierSoonAfterAnotherChange();
+            }
+            List<Integer> onlyIpv4Addresses = List.of(5);
+            try (FloatingNetwork network = new FloatingNetwork(
+                    Netlink.open(Netlink.Subsystem.ROUTING), new NetlinkEvents(onlyIpv4Addresses))) {
+                new Program(network).seesALostCarrierWithoutItsEvent();
             }
         }
 
@@ -158,6 +165,18 @@ class FloatingNetworkTest {
             run("ip", "address", "delete", "192.0.2.10/32", "dev", "eth0");
             network.refresh(nowNanos);
             assertFalse(network.isPermanent(FLOATING));
+        }
+
+        private void seesALostCarrierWithoutItsEvent() throws IOException, InterruptedException {
+            run("ip", "link", "set", "switch", "up");
+            settle();
+            assertEquals("eth0", network.place(FLOATING, List.of(), "interface").name());
+            assertFalse(network.refresh(nowNanos));
+
+            run("ip", "link", "set", "switch", "down");
+            assertTrue(network.refresh(nowNanos));
+            assertThrows(IOException.class, () -> network.place(FLOATING, List.of(), "interface"));
+            settle();
         }
 
         private void seesALostCarrierSoonAfterAnotherChange() throws IOException, InterruptedException {

@@ -92,6 +92,16 @@ public record HostNetwork(List<Link> links, List<Address> addresses) {
         return new HostNetwork(links, addresses);
     }
 
+    /** Queries whether one interface has a carrier. An interface that has been removed has none. */
+    public static boolean hasCarrier(Netlink netlink, int index) throws IOException {
+        try {
+            NetlinkMessage link = netlink.get(new NetlinkMessage(Kind.LINK, 0).setInt(LINK_INDEX, index));
+            return (link.intAt(LINK_FLAGS) & LOWER_UP) != 0;
+        } catch (Netlink.RejectedException removed) {
+            return false;
+        }
+    }
+
     private static long mac(@Nullable ByteBuffer bytes) {
         long mac = 0;
         while (bytes != null && bytes.hasRemaining()) {
