@@ -120,7 +120,13 @@ final class Balancer implements InternalGroupListener, StateAgreement.Listener {
     private long writtenVersion;
     private String problem = "";
     private long pollCount;
+
+    /** The next poll is due so many seconds after {@link #polledNanos}. */
     private int pollSeconds;
+
+    /** The time of the last poll, rounded down to a whole second. */
+    private long polledNanos;
+
     private long nodeRingSequence;
 
     /**
@@ -472,7 +478,8 @@ final class Balancer implements InternalGroupListener, StateAgreement.Listener {
         MaglevSettings settings = running.follow(current.configuration());
         health.apply(settings);
         if (pollSeconds > 1 && !settings.pools().isEmpty()) {
-            schedulePoll();
+            // The seconds since the last poll still count for a loop that hangs.
+            startPollTimer((int) Math.min(pollSeconds, (loop.nanoTime() - polledNanos) / POLL_INTERVAL_NANOS + 1));
         }
         if (running.hasAgreedPools() != hadAgreedPools) {
             report(results);
@@ -516,8 +523,13 @@ final class Balancer implements InternalGroupListener, StateAgreement.Listener {
     /** The timer is due at a whole second, like that of the {@link Elector}, so that both share a wake-up. */
     private void schedulePoll() {
         boolean isIdle = running.settings().pools().isEmpty() && installer.isIdle() && !stalls.isInDoubt();
-        pollSeconds = isIdle ? StallWatch.IDLE_POLL_SECONDS : 1;
-        pollTimer.start(pollSeconds * POLL_INTERVAL_NANOS - Math.floorMod(loop.nanoTime(), POLL_INTERVAL_NANOS));
+        polledNanos = Math.floorDiv(loop.nanoTime(), POLL_INTERVAL_NANOS) * POLL_INTERVAL_NANOS;
+        startPollTimer(isIdle ? StallWatch.IDLE_POLL_SECONDS : 1);
+    }
+
+    private void startPollTimer(int seconds) {
+        pollSeconds = seconds;
+        pollTimer.start(Math.max(0, polledNanos + seconds * POLL_INTERVAL_NANOS - loop.nanoTime()));
     }
 
     /** Drains the backends on the hosts of these nodes. */

@@ -106,16 +106,39 @@ class PeriodicWorkTest {
         }
     }
 
+    private static TestCluster clusterWhoseReconcileLoop(AtomicBoolean hangs) {
+        TestCluster cluster = new TestCluster(1, task -> {
+            if (!hangs.get()) {
+                task.run();
+            }
+        });
+        cluster.network.runOn(cluster.loop);
+        return cluster;
+    }
+
+    @Test
+    void firstPoolDoesNotDelayTheReportOfALoopThatHangs() {
+        for (int poolMillis = 100; poolMillis < 15_000; poolMillis += 500) {
+            AtomicBoolean hangs = new AtomicBoolean();
+            TestCluster cluster = clusterWhoseReconcileLoop(hangs);
+            TestCluster.Node node = cluster.add(1, FLOATING_ONLY);
+            cluster.loop.advanceMillis(60_000);
+            for (long before = node.installer.passCount(); node.installer.passCount() == before; ) {
+                assertTrue(cluster.loop.expireNext(TimeUnit.SECONDS.toNanos(5)));
+            }
+            hangs.set(true);
+            cluster.loop.advanceMillis(poolMillis);
+            node.set("pool.web.backends", "10.77.0.11");
+            cluster.loop.advanceMillis(16_000 - poolMillis);
+            assertTrue(node.balancer.stalls().ofForwarding(), "with a pool after " + poolMillis + " ms");
+        }
+    }
+
     @Test
     void loopThatHangsOnAnIdleNodeIsReportedWithinSixteenSeconds() {
         for (int phaseMillis = 0; phaseMillis < 5000; phaseMillis += 500) {
             AtomicBoolean hangs = new AtomicBoolean();
-            TestCluster cluster = new TestCluster(1, task -> {
-                if (!hangs.get()) {
-                    task.run();
-                }
-            });
-            cluster.network.runOn(cluster.loop);
+            TestCluster cluster = clusterWhoseReconcileLoop(hangs);
             TestCluster.Node node = cluster.add(1, FLOATING_ONLY);
             cluster.loop.advanceMillis(60_000 + phaseMillis);
             node.installer.requestReconcile();
