@@ -334,13 +334,13 @@ class ConsoleIT {
             satellite.awaitText("ready");
             page.awaitText("edge 1001 10.77.0.1:5405 \u2713 connected");
             page.awaitText("Actions rack-1 2001 127.0.1.1:5405 \u2715 unreachable");
-            perform("Drain node2", "lose their locks", "Drain node2");
-            perform("Drain node3", "lose their locks", "Drain node3");
+            perform("Drain node2", "Its satellites move to other parents", "Drain node2");
+            perform("Drain node3", "Its satellites move to other parents", "Drain node3");
             page.awaitText("connected node4");
             perform("Resume node3", "accepts satellites again", "Resume node3");
             page.press("Move edge");
             page.inspect("move");
-            perform("Continue", "lose their locks", "Move edge to node3");
+            perform("Continue", "Clients do not notice a move", "Move edge to node3");
             page.awaitText("connected node3 pinned");
             perform("Unpin edge", "may move the satellite again", "Unpin edge");
             Await.until("the pin is gone", () -> !page.text().contains("pinned"));
