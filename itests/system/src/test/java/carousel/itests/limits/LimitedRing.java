@@ -112,7 +112,7 @@ final class LimitedRing {
                 .putValue(
                         "Import-Package",
                         "carousel.api,carousel.api.cmap,carousel.api.cpg,carousel.api.loop,carousel.api.service,"
-                                + "carousel.blocks,org.osgi.framework");
+                                + "carousel.api.internal.cpg,carousel.blocks,org.osgi.framework");
         Path jar = directory.resolve("limits.jar");
         try (JarOutputStream output = new JarOutputStream(Files.newOutputStream(jar), manifest)) {
             for (Class<?> type : LimitsBundle.class.getNestMembers()) {
