@@ -70,9 +70,7 @@ class KarafIT {
         assertContains("The event loop runs on epoll", karaf.log());
         assertTrue(Files.exists(karaf.file("carousel/ringid_1")));
         assertEquals(
-                "",
-                karaf.program("find", karaf.file("carousel").toString(), "-type", "s"),
-                "no shell besides Karaf's");
+                "", karaf.program("find", karaf.file("carousel").toString(), "-type", "s"), "no shell besides Karaf's");
         assertContains("unrecognized option '--nonsense'", karaf.shell("carousel:ring --nonsense"));
         assertContains("cpg members GROUP", karaf.shell("carousel:cpg -h | grep members"));
         assertContains("List Threshold", karaf.shell("bundle:list")); // Karaf's own command
