@@ -269,12 +269,14 @@ final class FaultSimulation {
     }
 
     private void start(int node) {
-        // An empty majority cannot be told from a first start, so a reckless run keeps wiped members from
-        // bootstrapping.
-        boolean mayBootstrap = initialVoters.allows(node) && !(isReckless && wiped.contains(node));
-        cluster.start(mayBootstrap ? initialVoters : Voters.NONE, node);
+        cluster.start(mayBootstrap(node) ? initialVoters : Voters.NONE, node);
         full.remove(node);
         futures.put(node, new ArrayList<>());
+    }
+
+    /** An empty majority cannot be told from a first start, so a reckless run keeps wiped members from bootstrapping. */
+    private boolean mayBootstrap(int node) {
+        return initialVoters.allows(node) && !(isReckless && wiped.contains(node));
     }
 
     private void useReplica() {
@@ -523,6 +525,10 @@ final class FaultSimulation {
             }
             assertEquals(State.STATE_LOST, cluster.state(1), cluster::describe);
             boolean hasCopy = !cluster.replica(1).status().reason().contains("startEmpty()");
+            if (!hasCopy
+                    && cluster.running().stream().filter(this::mayBootstrap).count() < initialVoters.majority()) {
+                return; // Only a part of a copy is left, and too few members are configured to bootstrap a group.
+            }
             count(hasCopy ? "continued after a loss" : "started empty");
             CompletableFuture<Void> continued = hasCopy
                     ? cluster.replica(1).continueAfterLoss()
