@@ -12,17 +12,17 @@ import java.util.Set;
  * Finds the features in corosync.conf that process every packet in Java, and so need the optimising compiler. A wrong
  * result costs CPU time, and changes nothing else.
  *
- * <p>carousel-node runs this class in a JVM of its own before each start. It therefore uses no lambda, stream or regular
- * expression, whose initialisation would take longer than the rest.
+ * <p>carousel-node runs this class in a JVM of its own, if the file contains one of the words that the script lists. The
+ * class therefore uses no lambda, stream or regular expression, whose initialisation would delay the start.
  */
 public final class PacketFeatures {
     private static final Set<String> PROVIDERS_IN_JAVA = Set.of("tls", "lzo2", "lzma", "bzip2");
 
     private PacketFeatures() {}
 
-    /** Exits with status 0 only if the corosync.conf that the argument names is readable and has no such feature. */
+    /** Prints the first such feature in the corosync.conf that the argument names, or nothing. */
     public static void main(String[] arguments) throws IOException {
-        System.exit(firstIn(Path.of(arguments[0])).isEmpty() ? 0 : 1);
+        System.out.print(firstIn(Path.of(arguments[0])).orElse(""));
     }
 
     /** Returns the name of the first such feature in a corosync.conf. */

@@ -1,6 +1,7 @@
 package carousel.launcher;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import carousel.text.command.CommandFailure;
 import java.io.IOException;
@@ -9,6 +10,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -70,11 +73,20 @@ class CompilerAdviceTest {
         "maglev {|pool.web.backends: 192.0.2.1|}, load balancing",
         "maglev {|pool {|}|}, load balancing",
         "maglev.pool.web.backends: 192.0.2.1, load balancing",
+        "totem.interface.knet_transport: tls, tls",
+        "totem.knet_compression_model: lzo2, lzo2",
+        "totem.knet_compression_model: bzip2, bzip2",
         "totem {|knet_compression_model : LZMA|}, LZMA"
     })
     void findsFeaturesThatProcessPacketsInJava(String lines, String feature) throws IOException {
         write("corosync.conf", lines.replace("|", "\n\t") + "\n");
         assertEquals(Optional.of("corosync.conf uses " + feature), advice.reasonToOptimise());
+
+        Matcher words = Pattern.compile("grep -q -i -E '(.*?)'")
+                .matcher(Files.readString(Path.of("../distributions/common/bin/carousel-node")));
+        assertTrue(words.find());
+        assertTrue(
+                Pattern.compile("(?i)" + words.group(1)).matcher(lines).find(), "carousel-node would skip the parser");
     }
 
     @ParameterizedTest
