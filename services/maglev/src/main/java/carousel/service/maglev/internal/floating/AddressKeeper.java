@@ -203,27 +203,22 @@ public final class AddressKeeper implements ReconcileStep, FloatingHost {
     }
 
     private void run() {
-        PassTimer timer = new PassTimer(wakeups, System::nanoTime, isQuorate, memory::isAnswered, requirements);
+        PassTimer timer = new PassTimer(wakeups, System::nanoTime, isQuorate, requirements);
         try {
             boolean isWoken = true;
             while (!isStopped) {
                 isWoken |= wakeups.drainPermits() > 0;
                 boolean wasQuorate = isQuorate.getAsBoolean();
-                boolean wasSlowed = isSlowed();
                 Rest current = isWoken ? null : rest;
-                long passMillis = current != null && keep(current, wasQuorate)
-                        ? current.intervalMillis(passedNanos)
-                        : pass(wasQuorate);
+                long passMillis =
+                        current != null && keep(current, wasQuorate) ? current.intervalMillis() : pass(wasQuorate);
                 passCount.incrementAndGet();
                 long intervalMillis =
                         Math.max(MIN_INTERVAL_MILLIS, memory.leases.millisUntilRenewal(System.nanoTime(), passMillis));
                 if (!isStopped) {
                     long intervalNanos = TimeUnit.MILLISECONDS.toNanos(intervalMillis);
                     isWoken = !timer.await(
-                            wasQuorate ? limitedToLease(intervalNanos) : intervalNanos,
-                            wasSlowed || isSlowed(),
-                            needsPolls,
-                            wasQuorate);
+                            wasQuorate ? limitedToLease(intervalNanos) : intervalNanos, needsPolls, wasQuorate);
                 }
             }
         } catch (InterruptedException e) {
@@ -231,10 +226,6 @@ public final class AddressKeeper implements ReconcileStep, FloatingHost {
         }
         pass(isQuorate.getAsBoolean());
         closeNetwork();
-    }
-
-    private boolean isSlowed() {
-        return rest != null && rest.isSlowed();
     }
 
     private FloatingNetwork currentNetwork() throws IOException {
@@ -350,7 +341,7 @@ public final class AddressKeeper implements ReconcileStep, FloatingHost {
             long regularMillis =
                     pass.isProbingNodes() && !obtainable.isEmpty() ? PROBING_INTERVAL_MILLIS : IDLE_INTERVAL_MILLIS;
             rest = isResting ? pass.rest(regularMillis) : null;
-            return rest == null ? regularMillis : rest.intervalMillis(passedNanos);
+            return regularMillis;
         } catch (IOException | RuntimeException | LinkageError e) {
             LOG.debug("A pass over the floating addresses has failed", e);
             memory.reset();

@@ -88,15 +88,10 @@ final class FloatingPass {
             ports = new NeighbourPorts(watches, rest);
         }
 
-        /** Returns whether the other nodes have responded to the last probes. */
-        boolean isAnswered() {
-            ports.drain(); // a response that the port's thread has yet to read would cost another wake-up
-            return ports.isAnswered();
-        }
-
         /** Returns whether all probes have had a response, and no unexpected host has claimed an address. */
         boolean isUndisturbed() {
-            boolean isAnswered = isAnswered();
+            ports.drain(); // a response that the port's thread has yet to read would cost a pass
+            boolean isAnswered = ports.isAnswered();
             for (AddressWatch watch : watches.values()) {
                 if (!watch.forgetExpectedClaims()) {
                     return false;

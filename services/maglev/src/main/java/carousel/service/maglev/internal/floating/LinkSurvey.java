@@ -198,15 +198,6 @@ final class LinkSurvey {
                 .allMatch(segment -> segment.entry().watch().isHealthy());
     }
 
-    /** Returns the age of the oldest round of probes. */
-    long nanosSinceRound(long nowNanos) {
-        long nanos = 0;
-        for (Segment segment : segments.values()) {
-            nanos = Math.max(nanos, segment.entry().watch().nanosSinceRound(nowNanos));
-        }
-        return nanos;
-    }
-
     boolean isInDoubt() {
         return segments.values().stream()
                 .anyMatch(segment -> segment.entry().watch().isInDoubt());

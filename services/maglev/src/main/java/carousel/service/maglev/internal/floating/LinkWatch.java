@@ -106,7 +106,6 @@ final class LinkWatch {
     private Set<InetAddress> gateways = Set.of();
     private Set<InetAddress> ownNeighbours = Set.of();
     private Set<InetAddress> neighbours = Set.of();
-    private Map<Integer, Link> lastPeers = Map.of();
     private boolean isSearching;
     private long rounds;
     private long roundNanos;
@@ -145,14 +144,9 @@ final class LinkWatch {
             throws IOException {
         boolean isMissed =
                 peers.values().stream().anyMatch(peer -> peer.silentNodeIds().contains(nodeId));
-        // A peer's report changes at its second unanswered probe. Both nodes must then notice a failed switch together.
-        boolean isQuick = isInDoubt()
-                || !peers.equals(lastPeers)
-                || any(nodes.values(), target -> !target.isSilent() && target.hasMissed(nowNanos));
-        lastPeers = Map.copyOf(peers);
         if (rounds == 0
                 || (isMissed && !isSearching)
-                || nowNanos - roundNanos >= (isQuick ? QUICK_ROUND_NANOS : ROUND_NANOS)) {
+                || nowNanos - roundNanos >= (isInDoubt() ? QUICK_ROUND_NANOS : ROUND_NANOS)) {
             startRound(nodeId, peers, isMissed, surroundings, nowNanos);
         }
         return offers(sender, nowNanos);
@@ -291,10 +285,6 @@ final class LinkWatch {
         return true;
     }
 
-    synchronized long nanosSinceRound(long nowNanos) {
-        return nowNanos - roundNanos;
-    }
-
     /** Returns whether a node has missed a probe. */
     synchronized boolean missesNode(long nowNanos) {
         return any(nodes.values(), target -> target.hasMissed(nowNanos));
@@ -316,7 +306,7 @@ final class LinkWatch {
                 ownAddress,
                 ownGateways,
                 ownNeighbours,
-                nodeIds(target -> target.mac.isPresent() && target.unanswered <= 1),
+                nodeIds(Target::responds),
                 nodeIds(Target::isSilent),
                 reach());
     }

@@ -14,7 +14,7 @@ import java.util.function.Function;
  *
  * @param assignment the assignment on which the pass has acted
  * @param leases the addresses that the pass has put on an interface or left there, with their sections
- * @param regularMillis the interval of the passes without a rest
+ * @param intervalMillis the time between two steps. It is that of the passes, so that no failure is detected later
  * @param endNanos when the next pass is due even if nothing changes
  */
 record Rest(
@@ -23,7 +23,7 @@ record Rest(
         LinkSurvey survey,
         Assignment assignment,
         Map<Lease, FloatingSettings> leases,
-        long regularMillis,
+        long intervalMillis,
         long endNanos) {
     /** Sends the probes and renewals that are due. Returns false if a pass is needed instead. */
     boolean keep(Function<FloatingSettings, Lifetime> lifetimes, long nowNanos) throws IOException {
@@ -38,22 +38,8 @@ record Rest(
             }
         }
         survey.repeatProbes(memory.budget, nowNanos);
-        // At the regular interval, a pass could not send the remaining probes any sooner than the next step.
-        return memory.budget.send(nowNanos) || !isSlowed();
-    }
-
-    /**
-     * Returns whether the steps are further apart than regular passes. Those of an owner are not. It learns of a suspend
-     * or a blocked event loop only in a step, and its successor waits until it has removed its addresses.
-     */
-    boolean isSlowed() {
-        return assignment.owned().isEmpty();
-    }
-
-    /** Returns the time until {@link #keep} must be called. */
-    long intervalMillis(long nowNanos) {
-        return isSlowed()
-                ? PassTimer.restMillis(regularMillis, survey.nanosSinceRound(nowNanos), endNanos - nowNanos)
-                : regularMillis;
+        // A pass could not send the remaining probes any sooner than the next step.
+        var _ = memory.budget.send(nowNanos);
+        return true;
     }
 }

@@ -71,7 +71,7 @@ class FloatingNetworkTest {
                 Program program = new Program(network);
                 program.renewalIsNoChangeButRemovalIs();
                 program.restRenewsAnAddressButNeverRestoresIt();
-                program.probesOverTheLimitEndOnlyASlowedRest();
+                program.probesOverTheLimitEndNoRest();
                 program.seesTheChangeWhoseEventWasDropped();
                 program.seesALostCarrierSoonAfterAnotherChange();
             }
@@ -130,9 +130,9 @@ class FloatingNetworkTest {
             run("sh", "-c", "! ip address show dev eth0 | grep 192.0.2.10/");
         }
 
-        private void probesOverTheLimitEndOnlyASlowedRest() throws IOException {
+        private void probesOverTheLimitEndNoRest() throws IOException {
             settle();
-            assertFalse(keepsRestWithSixProbes(Set.of()));
+            assertTrue(keepsRestWithSixProbes(Set.of()));
             assertTrue(keepsRestWithSixProbes(Set.of("a")));
         }
 

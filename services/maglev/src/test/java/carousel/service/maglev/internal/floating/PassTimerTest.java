@@ -63,9 +63,8 @@ class PassTimerTest {
                         wakeups,
                         () -> TimeUnit.MILLISECONDS.toNanos(nowMillis),
                         () -> nowMillis < quorumLossMillis,
-                        () -> true,
                         requirements)
-                .await(TimeUnit.MILLISECONDS.toNanos(INTERVAL_MILLIS), true, needsPolls, true);
+                .await(TimeUnit.MILLISECONDS.toNanos(INTERVAL_MILLIS), needsPolls, true);
         return nowMillis;
     }
 

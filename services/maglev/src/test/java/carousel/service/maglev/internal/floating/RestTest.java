@@ -15,7 +15,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.LongSummaryStatistics;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
@@ -25,10 +24,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Compares a node that rests with one that keeps the regular interval, in simulated time. */
+/** Compares a node that rests with one that runs only passes, in simulated time. */
 class RestTest {
     private static final long BUSY_MILLIS = 250;
     private static final long WARM_UP_MILLIS = 30_000;
@@ -47,7 +45,6 @@ class RestTest {
         long nowMillis;
         int passes;
         private boolean keepsRest;
-        private boolean wasResting;
 
         Node(int peerCount, long regularMillis, boolean mayRest) {
             this.regularMillis = regularMillis;
@@ -67,7 +64,7 @@ class RestTest {
                     return false;
                 }
             };
-            timer = new PassTimer(wakeups, this::nanos, () -> true, watch::isAnswered, new OwnerRequirements());
+            timer = new PassTimer(wakeups, this::nanos, () -> true, new OwnerRequirements());
         }
 
         private long nanos() {
@@ -80,38 +77,19 @@ class RestTest {
             }
         }
 
-        /** Returns another node's report as that of the peer 2, without witnesses. */
-        Link asPeer(Link report) {
-            return new Link(
-                    Set.of(),
-                    Objects.requireNonNull(peers.get(2)).ownAddress(),
-                    Set.of(),
-                    Set.of(),
-                    report.respondingNodeIds(),
-                    Set.of(),
-                    Reach.NEIGHBOUR);
-        }
-
-        int countDueProbes(long nanos) throws IOException {
-            return watch.dueProbes(1, peers, this, this::send, nanos).size();
-        }
-
         /** Runs a pass or a step of the rest, and waits for the next, like the {@link AddressKeeper}. Returns the report of the pass. */
         Link pass() throws IOException, InterruptedException {
-            passes++;
+            passes += keepsRest ? 0 : 1;
             (keepsRest
                             ? watch.repeatedProbes(this::send, nanos())
                             : watch.dueProbes(1, peers, this, this::send, nanos()))
                     .forEach(offer -> budget.offer(1, offer));
-            boolean isResting = budget.send(nanos()) && watch.isHealthy() && mayRest;
+            boolean hasSentAll = budget.send(nanos());
+            boolean isResting = keepsRest || (hasSentAll && watch.isHealthy() && mayRest);
             Link report = watch.report(Set.of(), Optional.empty());
-            long millis = watch.isInDoubt() ? BUSY_MILLIS : regularMillis;
-            if (isResting) {
-                millis = PassTimer.restMillis(regularMillis, watch.nanosSinceRound(nanos()), Long.MAX_VALUE);
-            }
-            keepsRest = timer.await(TimeUnit.MILLISECONDS.toNanos(millis), wasResting || isResting, false, true)
-                    && isResting;
-            wasResting = isResting;
+            long millis = !keepsRest && watch.isInDoubt() ? BUSY_MILLIS : regularMillis;
+            keepsRest =
+                    timer.await(TimeUnit.MILLISECONDS.toNanos(millis), false, true) && isResting && watch.isAnswered();
             return report;
         }
 
@@ -167,9 +145,8 @@ class RestTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"500, 28", "1000, 12"})
-    void nodeWithTwoPeersNeedsFewerPassesAtRest(long regularMillis, int passesIn21Seconds)
-            throws IOException, InterruptedException {
+    @ValueSource(longs = {500, 1000})
+    void nodeWithTwoPeersNeedsNoPassAtRest(long regularMillis) throws IOException, InterruptedException {
         Node node = new Node(2, regularMillis, true);
         while (node.nowMillis < WARM_UP_MILLIS) {
             node.pass();
@@ -178,25 +155,7 @@ class RestTest {
         for (long endMillis = node.nowMillis + 21_000; node.nowMillis < endMillis; ) {
             assertEquals(Set.of(2, 3), node.pass().respondingNodeIds());
         }
-        assertEquals(passesIn21Seconds, node.passes);
-    }
-
-    /** A node that took a second longer would make the other one seem to be cut off when the whole switch fails. */
-    @Test
-    void spareAtRestProbesAsSoonAsTheOwnerMissesAResponse() throws IOException, InterruptedException {
-        Node owner = new Node(1, 500, true);
-        Node spare = new Node(1, 1000, true);
-        for (int i = 0; i < 20; i++) {
-            spare.peers.put(2, spare.asPeer(owner.pass()));
-            spare.pass();
-        }
-        long roundNanos = spare.nanos() - spare.watch.nanosSinceRound(spare.nanos());
-        owner.failureMillis = 0;
-
-        spare.peers.put(2, spare.asPeer(owner.pass()));
-        assertEquals(0, spare.countDueProbes(roundNanos + TimeUnit.MILLISECONDS.toNanos(200)));
-        spare.peers.put(2, spare.asPeer(owner.pass()));
-        assertEquals(1, spare.countDueProbes(roundNanos + TimeUnit.MILLISECONDS.toNanos(250)));
+        assertEquals(0, node.passes);
     }
 
     /**
@@ -222,18 +181,11 @@ class RestTest {
                     memory.leases.renewed(address, lifetime, nanos);
                     renewalMillis.add(millis);
                 }
-                millis += memory.leases.millisUntilRenewal(nanos, rest.intervalMillis(nanos));
+                millis += memory.leases.millisUntilRenewal(nanos, rest.intervalMillis());
             }
-            assertEquals(750, new Rest(memory, network, survey, none, Map.of(), 500, Long.MAX_VALUE).intervalMillis(0));
         }
         assertEquals(List.of(0L, 500L, 1000L, 1500L, 2000L, 2500L, 3000L), stepMillis);
         assertEquals(List.of(0L, 1000L, 2000L, 3000L), renewalMillis);
-    }
-
-    @Test
-    void probeForAnAddressShortensTheRestButAddsNoPass() {
-        assertEquals(1200, PassTimer.restMillis(1000, 0, TimeUnit.MILLISECONDS.toNanos(1200)));
-        assertEquals(1000, PassTimer.restMillis(1000, 0, TimeUnit.MILLISECONDS.toNanos(100)));
     }
 
     @Test
