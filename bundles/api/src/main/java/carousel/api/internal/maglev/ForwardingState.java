@@ -1,5 +1,6 @@
 package carousel.api.internal.maglev;
 
+import java.net.InetAddress;
 import java.util.List;
 import java.util.Map;
 
@@ -12,13 +13,19 @@ import java.util.Map;
  * @param pools the pools by name, including every pool that an address refers to
  * @param balancers the balancer nodes with their tunnel addresses. This pool directs all fragments of a datagram to the
  *     same node. Its table is empty while this node is the only balancer
+ * @param checkedPorts the ports of virtual addresses that health checks reach by direct routing, although no entry of
+ *     {@code addresses} needs to serve them
  */
 public record ForwardingState(
         long epoch,
         ForwardingSettings settings,
         List<VirtualAddress> addresses,
         Map<String, Pool> pools,
-        Pool balancers) {
+        Pool balancers,
+        List<Port> checkedPorts) {
+    /** A port of a virtual address, with its IP protocol number. */
+    public record Port(InetAddress address, int protocol, int number) {}
+
     /**
      * Copies the collections and validates the references to pools.
      *
@@ -27,6 +34,7 @@ public record ForwardingState(
     public ForwardingState {
         addresses = List.copyOf(addresses);
         pools = Map.copyOf(pools);
+        checkedPorts = List.copyOf(checkedPorts);
         for (Pool pool : pools.values()) {
             if (pool.fallback() != null && !pools.containsKey(pool.fallback())) {
                 throw new IllegalArgumentException("Pool " + pool.name() + " has the fallback pool " + pool.fallback()
@@ -39,6 +47,16 @@ public record ForwardingState(
                         + ", which does not exist.");
             }
         }
+    }
+
+    /** Creates a state without checked ports. */
+    public ForwardingState(
+            long epoch,
+            ForwardingSettings settings,
+            List<VirtualAddress> addresses,
+            Map<String, Pool> pools,
+            Pool balancers) {
+        this(epoch, settings, addresses, pools, balancers, List.of());
     }
 
     /**

@@ -20,7 +20,8 @@ import java.util.Map;
  * commands and prints a line for each:
  *
  * <ul>
- *   <li>{@code install INTERFACE STATE_OF_A STATE_OF_B [persistent]}, where the interface may be {@code none}
+ *   <li>{@code install INTERFACE STATE_OF_A STATE_OF_B [persistent] [narrow]}, where the interface may be {@code none}.
+ *       With {@code narrow}, the addresses serve only TCP and UDP port 7, and have the checked UDP port 9
  *   <li>{@code clear} installs a state without addresses, and {@code stop} stops the planes like a node that exits
  *   <li>{@code reconcile}. This and the commands above print the devices, the number of addresses that can be
  *       forwarded, and the problems
@@ -101,7 +102,13 @@ final class PlaneHost {
         states.persistent = words.contains("persistent");
         for (String address : List.of(V4, V6)) {
             String pool = address.equals(V4) ? "four" : "six";
-            states.address(pool, address, 0, 0, pool, FlowKey.FIVE_TUPLE);
+            if (words.contains("narrow")) {
+                states.address(pool, address, 6, 7, pool, FlowKey.FIVE_TUPLE);
+                states.address(pool + "-udp", address, 17, 7, pool, FlowKey.FIVE_TUPLE);
+                states.checkedPorts.add(new ForwardingState.Port(Packets.address(address), 17, 9));
+            } else {
+                states.address(pool, address, 0, 0, pool, FlowKey.FIVE_TUPLE);
+            }
             List<String> up = new ArrayList<>();
             for (int number = 1; number <= 2; number++) {
                 String backend = address.replace("100", Integer.toString(number));

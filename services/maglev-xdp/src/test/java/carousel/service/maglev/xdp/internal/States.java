@@ -37,6 +37,7 @@ final class States {
     String device = "carousel-test";
     List<String> interfaces = List.of();
     boolean persistent;
+    final List<ForwardingState.Port> checkedPorts = new ArrayList<>();
 
     @Nullable
     InetSocketAddress tracer;
@@ -116,6 +117,7 @@ final class States {
         Map<String, Pool> pools = new TreeMap<>();
         backends.forEach((name, members) -> pools.put(
                 name, new Pool(name, members, tables.getOrDefault(name, LookupTable.EMPTY), lastResorts.get(name))));
-        return new ForwardingState(1, settings, addresses, pools, new Pool("balancers", List.of(), LookupTable.EMPTY));
+        return new ForwardingState(
+                1, settings, addresses, pools, new Pool("balancers", List.of(), LookupTable.EMPTY), checkedPorts);
     }
 }

@@ -32,6 +32,8 @@ class TwoServersTest {
     /** So many that each backend gets one, except once in eight million runs. */
     private static final String FLOWS = "24";
 
+    private static final String CONFIGURED_PORTS = "fragments/7 tcp/7 udp/7 udp/9";
+
     private static Lan lan;
     private static Program a;
     private static Program b;
@@ -40,7 +42,8 @@ class TwoServersTest {
     @BeforeAll
     static void start() throws IOException {
         assumeTrue("root".equals(System.getProperty("user.name")), "only root can make network namespaces");
-        for (String file : List.of("/usr/bin/unshare", "/usr/sbin/ip", "/usr/bin/python3", "/dev/net/tun")) {
+        for (String file :
+                List.of("/usr/bin/unshare", "/usr/sbin/ip", "/usr/sbin/nft", "/usr/bin/python3", "/dev/net/tun")) {
             assumeTrue(Files.exists(Path.of(file)), file + " is missing");
         }
         Kernel.with(States.usual().build()); // skips the test where nothing can be loaded
@@ -138,6 +141,61 @@ class TwoServersTest {
         setOwner(2);
         assertEquals(FLOWS, client.ask("read"));
         open(address, "a b");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"none, 10.77.0.100", "none, 2001:db8:77::100", "eth0, 10.77.0.100", "eth0, 2001:db8:77::100"})
+    void markedPacketsReachOnlyConfiguredPorts(String link, String address) throws Exception {
+        install(a, link, "UP UP narrow");
+        install(b, link, "UP UP narrow");
+        open(address, "a b");
+        assertFlowsContinue("the balancers' own marked packets pass");
+        assertEquals("3000", client.ask("datagram " + address));
+        assertEquals(CONFIGURED_PORTS, client.ask("marked " + address + " 0x1c"));
+        assertEquals(CONFIGURED_PORTS, client.ask("marked " + address + " 0xfc"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {PlaneHost.V4, PlaneHost.V6})
+    void filterOfMarkedPacketsIsRestoredAndOutlivesTheNode(String address) throws Exception {
+        install(a, "none", "UP UP narrow");
+        lan.run("a", "nft flush ruleset");
+        assertEquals(healthy("none"), a.ask("reconcile"));
+        assertEquals(CONFIGURED_PORTS, client.ask("marked " + address + " 0x1c"));
+        a.kill();
+        lan.run("a", "saved=$(nft list ruleset); nft flush ruleset; echo \"$saved\" | nft -f -");
+        assertEquals(CONFIGURED_PORTS, client.ask("marked " + address + " 0x1c"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {PlaneHost.V4, PlaneHost.V6})
+    void backendLearnsPathMtuFromMarkedIcmpError(String address) throws Exception {
+        install(a, "none", "UP UP narrow");
+        String self = address.replace("100", "5");
+        // The kernel computes the checksum of ICMPv6 only. The error quotes a response from UDP port 7.
+        String send = """
+                import socket, struct
+                vip, own = "%s", "%s"
+                v6 = ":" in vip
+                family = socket.AF_INET6 if v6 else socket.AF_INET
+                quote = socket.inet_pton(family, vip) + socket.inet_pton(family, own) + struct.pack("!4H", 7, 999, 1400, 0)
+                if v6:
+                    error = struct.pack("!BBHIIHBB", 2, 0, 0, 1300, 6 << 28, 1400, 17, 64) + quote
+                else:
+                    error = struct.pack("!BBHIBBHIBBH", 3, 4, 0, 1300, 0x45, 0, 1420, 0x4000, 64, 17, 0) + quote
+                    checksum = -int.from_bytes(error, "big") %% 0xffff
+                    error = error[:2] + struct.pack("!H", checksum) + error[4:]
+                raw = socket.socket(family, socket.SOCK_RAW, 58 if v6 else 1)
+                raw.setsockopt(*((41, socket.IPV6_TCLASS) if v6 else (0, socket.IP_TOS)), 0x1c)
+                raw.sendto(error, (vip, 0))
+                """.formatted(address, self);
+        try {
+            lan.run("client", "python3 -S -c '" + send + "'");
+            await(() ->
+                    lan.run("a", "ip route get " + self + " from " + address).contains("mtu 1300"));
+        } finally {
+            lan.run("a", "ip route flush cache; ip -6 route flush cache");
+        }
     }
 
     @Test
@@ -307,8 +365,9 @@ class TwoServersTest {
 
     @Test
     void removesAddressesAndRulesWithTheConfiguration() throws Exception {
-        install(a, "none", "UP UP");
+        install(a, "none", "UP UP narrow");
         assertEquals("[] 0 []", a.ask("clear"));
+        assertEquals("", lan.run("a", "nft list ruleset"));
         String left = lan.run("a", "ip address; ip rule; ip -6 rule; ip route show table all");
         assertFalse(left.matches("(?s).*(\\.100|::100|iif|tos|blackhole).*"), left);
         assertEquals("0:\tfrom all lookup local", lan.run("a", "ip rule show pref 0"));

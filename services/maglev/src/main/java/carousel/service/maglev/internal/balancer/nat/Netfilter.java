@@ -90,6 +90,17 @@ public final class Netfilter {
         return generation[0];
     }
 
+    /** Returns whether a table of the family inet exists. */
+    public static boolean hasTable(String table) throws IOException {
+        Set<String> tables = new HashSet<>();
+        try (Netlink socket = Netlink.open(Subsystem.NETFILTER)) {
+            exchange(socket, GET_TABLE, Netlink.DUMP, body(INET, new byte[0]), (family, attributes) -> {
+                tables.add(text(attribute(attributes, TABLE_NAME)));
+            });
+        }
+        return tables.contains(table);
+    }
+
     /** Returns the names of the tables that have a chain on the forward hook. */
     public static Set<String> forwardingTables() throws IOException {
         Set<String> tables = new HashSet<>();
@@ -108,7 +119,7 @@ public final class Netfilter {
      * Returns a digest of a table with its chains and rules, which changes if any program changes them. It takes far less
      * time than a listing by nft, because it skips the elements of maps. Those of a rule's own map cannot change.
      */
-    static String digest(String table) throws IOException {
+    public static String digest(String table) throws IOException {
         for (int attempt = 1; ; attempt++) {
             int before = generation();
             String digest = readDigest(table);

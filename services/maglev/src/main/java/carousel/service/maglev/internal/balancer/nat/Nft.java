@@ -46,8 +46,8 @@ public final class Nft {
                 String error = result.output().lines().findFirst().orElse("").replaceFirst(".*Error: ", "");
                 throw new IOException(
                         "nft has failed (" + error.substring(0, Math.min(error.length(), MAX_ERROR_LENGTH))
-                                + "). NAT needs CAP_NET_ADMIN and the kernel modules nft_nat, nft_chain_nat, nft_masq,"
-                                + " nft_redir, nft_ct and nft_hash.");
+                                + "). It needs CAP_NET_ADMIN and the kernel module nf_tables. NAT also needs nft_nat,"
+                                + " nft_chain_nat, nft_masq, nft_redir, nft_ct and nft_hash.");
             }
             return result.output();
         } finally {
@@ -62,7 +62,7 @@ public final class Nft {
                     .maxOutputBytes(Integer.MAX_VALUE)
                     .run(TIMEOUT);
         } catch (IOException e) {
-            throw new IOException("NAT needs the program nft, which cannot be started. Install nftables.", e);
+            throw new IOException("The program nft cannot be started. Install nftables.", e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new InterruptedIOException("nft was interrupted, because the node is stopping.");

@@ -38,16 +38,18 @@ final class HostSetup {
     private final Netlink netlink;
     private final HostNetwork host;
     private final ForwardingState state;
+    private final MarkFilter filter;
     private final List<Service> services;
     private final Consumer<String> changes;
     private final String name;
     private final Obstacles obstacles = new Obstacles();
 
     /** {@code changes} receives a description of each thing that had to be set. */
-    HostSetup(Netlink netlink, HostNetwork host, ForwardingState state, Consumer<String> changes) {
+    HostSetup(Netlink netlink, HostNetwork host, ForwardingState state, MarkFilter filter, Consumer<String> changes) {
         this.netlink = netlink;
         this.host = host;
         this.state = state;
+        this.filter = filter;
         this.changes = changes;
         services = Service.of(state);
         name = state.settings().device();
@@ -142,6 +144,12 @@ final class HostSetup {
         // An address on a real interface may be one that the host needs, so its packets are not diverted.
         held.removeIf(address ->
                 obstacles.isBlocked(address) && host.find(address).stream().noneMatch(local::isOwn));
+        try {
+            filter.ensure(state, held, changes); // first, so that a new address is never open
+        } catch (IOException e) {
+            obstacles.report("Cannot update the filter that keeps clients from the other ports of a virtual address"
+                    + " with a backend on this host. " + e.getMessage());
+        }
         try {
             local.hold(held, shared, device);
         } catch (IOException e) {

@@ -33,6 +33,7 @@ public final class TunPlane implements DataPlane, FlowKeeper, FlowStore, AutoClo
     private static final Logger LOG = LoggerFactory.getLogger("MAGLEV");
 
     private final Forwarder forwarder = new Forwarder();
+    private final MarkFilter filter = new MarkFilter();
     private final LongSupplier nanoTime;
     private @Nullable TunLoop loop;
     private String device = "";
@@ -126,7 +127,7 @@ public final class TunPlane implements DataPlane, FlowKeeper, FlowStore, AutoClo
             } else if (isNewState) {
                 running.persist(state.settings().persistent());
             }
-            HostSetup setup = new HostSetup(netlink, host, state, changes);
+            HostSetup setup = new HostSetup(netlink, host, state, filter, changes);
             BackendRoutes routes = new BackendRoutes(netlink, host, state);
             paths = routes.paths();
             forwarder.setPaths(paths, nanoTime.getAsLong());
@@ -169,8 +170,9 @@ public final class TunPlane implements DataPlane, FlowKeeper, FlowStore, AutoClo
             try (Netlink netlink = Netlink.open(Netlink.Subsystem.ROUTING)) {
                 new LocalBackends(netlink, HostNetwork.read(netlink), name, change -> {}).release();
             }
+            MarkFilter.remove(name);
         } catch (IOException e) {
-            LOG.warn("Cannot remove the addresses and routing rules of local backends: {}", e.getMessage());
+            LOG.warn("Cannot remove the addresses and rules of local backends: {}", e.getMessage());
         }
     }
 

@@ -1,14 +1,17 @@
 package carousel.service.maglev.internal.common.config;
 
 import carousel.api.internal.maglev.Backend.Encapsulation;
+import carousel.api.internal.maglev.ForwardingState.Port;
 import carousel.api.internal.maglev.VirtualAddress;
 import carousel.service.maglev.internal.common.config.MaglevSettings.BackendSettings;
 import carousel.service.maglev.internal.common.config.MaglevSettings.PoolSettings;
 import carousel.service.maglev.internal.common.health.Check;
 import carousel.service.maglev.internal.common.health.Probe;
 import carousel.service.maglev.internal.common.health.ServicePath;
+import carousel.service.maglev.internal.common.ip.Protocol;
 import java.net.Inet4Address;
 import java.net.InetAddress;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -49,6 +52,28 @@ public final class ConfiguredProbes {
                 new Probe(name, probe.check(), probe.address(), List.copyOf(paths.getOrDefault(name, Set.of()))));
         configuration.floating().forEach(floating -> floating.probes().forEach(own -> probes.put(own.name(), own)));
         return probes.values();
+    }
+
+    /** Returns the TCP and UDP ports that the checks with {@code via: vip} reach by direct routing. */
+    public static List<Port> checkedPorts(MaglevSettings configuration) {
+        Map<String, List<VirtualAddress>> byPool =
+                configuration.addresses().stream().collect(Collectors.groupingBy(VirtualAddress::pool));
+        List<Port> ports = new ArrayList<>();
+        for (PoolSettings pool : configuration.pools().values()) {
+            Check check = pool.check();
+            if (check == null
+                    || check.via() != Check.Via.VIP
+                    || pool.backends().stream().noneMatch(backend -> backend.encapsulation() == Encapsulation.DIRECT)) {
+                continue;
+            }
+            for (int protocol : new int[] {Protocol.TCP, Protocol.UDP}) {
+                if (check.isServedBy(protocol, check.port())) {
+                    addressToCheck(byPool.getOrDefault(pool.name(), List.of()), check)
+                            .ifPresent(address -> ports.add(new Port(address.address(), protocol, check.port())));
+                }
+            }
+        }
+        return ports;
     }
 
     /** Returns the names of the probes that the nodes vote on. */

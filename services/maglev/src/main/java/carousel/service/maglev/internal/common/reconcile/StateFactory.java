@@ -11,6 +11,7 @@ import carousel.service.maglev.internal.balancer.table.MaglevTable;
 import carousel.service.maglev.internal.common.agreement.AgreedState;
 import carousel.service.maglev.internal.common.agreement.SlowStart;
 import carousel.service.maglev.internal.common.agreement.StateAgreement;
+import carousel.service.maglev.internal.common.config.ConfiguredProbes;
 import carousel.service.maglev.internal.common.config.MaglevSettings;
 import carousel.service.maglev.internal.common.config.MaglevSettings.BackendSettings;
 import carousel.service.maglev.internal.common.config.MaglevSettings.PoolSettings;
@@ -117,7 +118,12 @@ final class StateFactory {
                 configuration.tracer());
         boolean isBalancer = configuration.isBalancer(nodeId);
         return new ForwardingState(
-                agreed.epoch(), settings, isBalancer ? configuration.addresses() : List.of(), pools, balancers);
+                agreed.epoch(),
+                settings,
+                isBalancer ? configuration.addresses() : List.of(),
+                pools,
+                balancers,
+                ConfiguredProbes.checkedPorts(configuration));
     }
 
     private Pool pool(
