@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 /**
  * The main class of an executable jar. {@code java -jar NAME.jar -c corosync.conf} unpacks the distribution and does
  * the work of {@code bin/carousel-node} in the same process. The distribution is unpacked to {@code -Dcarousel.home},
- * by default a directory in the user's cache.
+ * by default a directory in the user's cache. In that case, the user's files are in the {@link UserDirectories}.
  */
 public final class JarProgram {
     private static final int CANNOT_RUN = 1;
@@ -29,14 +29,21 @@ public final class JarProgram {
         try {
             PackedDistribution distribution = new PackedDistribution(ownJar());
             String chosen = System.getProperty("carousel.home");
-            Path home = chosen == null ? distribution.home(cache()) : Path.of(chosen);
+            Path cache = xdgDirectory("XDG_CACHE_HOME", ".cache");
+            Path home = chosen == null ? distribution.home(cache) : Path.of(chosen);
             distribution.unpack(home);
+            List<String> completed = chosen == null
+                    ? new UserDirectories(xdgDirectory("XDG_STATE_HOME", ".local/state"), cache)
+                            .complete(List.of(arguments))
+                    : List.of(arguments);
             System.setProperty("carousel.home", home.toString());
-            Path options = home.resolve("etc/jvm.options"); // The user's optional override.
+            String etc = UserDirectories.option(completed, "etc");
+            // The user's optional override.
+            Path options = (etc == null ? home.resolve("etc") : Path.of(etc)).resolve("jvm.options");
             TextFile.read(Files.exists(options) ? options : home.resolve("defaults/jvm.options"), MAX_OPTIONS_BYTES)
                     .lines()
                     .forEach(option -> setProperty(option.strip()));
-            run(home, arguments);
+            run(home, completed.toArray(String[]::new));
         } catch (IOException | URISyntaxException | ReflectiveOperationException e) {
             System.err.println("carousel: the distribution cannot be run: " + e.getMessage());
             System.exit(CANNOT_RUN);
@@ -51,11 +58,12 @@ public final class JarProgram {
                 .toURI());
     }
 
-    private static Path cache() {
-        String named = System.getenv("XDG_CACHE_HOME");
-        Path cache =
-                named == null || named.isEmpty() ? Path.of(System.getProperty("user.home"), ".cache") : Path.of(named);
-        return cache.resolve("carousel");
+    private static Path xdgDirectory(String variable, String defaultInHome) {
+        String named = System.getenv(variable);
+        Path base = named == null || named.isEmpty()
+                ? Path.of(System.getProperty("user.home"), defaultInHome)
+                : Path.of(named);
+        return base.resolve("carousel");
     }
 
     /**

@@ -66,10 +66,14 @@ final class PackedDistribution {
     }
 
     private static void requireOwnedByUser(Path home) throws IOException {
-        if (!Files.isDirectory(home, LinkOption.NOFOLLOW_LINKS)
-                || !Files.getOwner(home, LinkOption.NOFOLLOW_LINKS).equals(Files.getOwner(Path.of("/proc/self")))) {
+        if (!isOwnedByUser(home)) {
             throw new IOException(home + " is not a directory owned by the current user");
         }
+    }
+
+    static boolean isOwnedByUser(Path home) throws IOException {
+        return Files.isDirectory(home, LinkOption.NOFOLLOW_LINKS)
+                && Files.getOwner(home, LinkOption.NOFOLLOW_LINKS).equals(Files.getOwner(Path.of("/proc/self")));
     }
 
     private void copyTo(Path directory) throws IOException {
