@@ -46,6 +46,8 @@ class KarafIT {
                 "--crypto",
                 "aes256/sha256");
         karaf = new Karaf(directory.resolve("karaf"), cluster.inside(3));
+        // Release 0.8.0 kept the state in the data directory.
+        Files.writeString(Files.createDirectories(karaf.file("data/carousel")).resolve("marker"), "earlier");
         karaf.start();
         // Karaf can forget a feature that is installed while it still installs its boot features.
         awaitLog("| Done.");
@@ -69,6 +71,7 @@ class KarafIT {
         awaitMembers(1);
         assertContains("The event loop runs on epoll", karaf.log());
         assertTrue(Files.exists(karaf.file("carousel/ringid_1")));
+        assertEquals("earlier", Files.readString(karaf.file("carousel/marker")));
         assertEquals(
                 "", karaf.program("find", karaf.file("carousel").toString(), "-type", "s"), "no shell besides Karaf's");
         assertContains("unrecognized option '--nonsense'", karaf.shell("carousel:ring --nonsense"));

@@ -26,9 +26,12 @@ public final class KarafHost implements BundleActivator {
     @Override
     public void start(BundleContext context) {
         setDefault(context, "carousel.conf", context.getProperty("karaf.etc") + "/corosync.conf");
-        Path state = StateDirectory.of(
-                Path.of(context.getProperty("karaf.base")), Path.of(context.getProperty("karaf.data")));
-        setDefault(context, "carousel.state", state.toString());
+        // The property is also set after an update of this bundle, when a running node's directory must not move.
+        if (context.getProperty("carousel.state") == null) {
+            Path state = StateDirectory.prepare(
+                    Path.of(context.getProperty("karaf.base")), Path.of(context.getProperty("karaf.data")));
+            System.setProperty("carousel.state", state.toString());
+        }
         // Carousel's own shell server would bypass Karaf's users and roles.
         setDefault(context, "carousel.shell.server", "false");
         // Use a new thread: the caller is the event loop or the engine's startup, and stopping the engine waits for
