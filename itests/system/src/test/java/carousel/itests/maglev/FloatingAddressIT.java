@@ -111,7 +111,10 @@ class FloatingAddressIT {
         assumeTrue(missing.isEmpty(), () -> "skipped: " + missing.orElse(""));
         assumeTrue(Files.exists(Path.of("/usr/sbin/nginx")), "skipped: the package nginx is not installed");
         lab = new TwoServerLab(directory);
-        lab.start("sam {\napplication {\nname: clock\ncommand: sleep 3600\n}\n}\n");
+        // The status 127 means that a command is missing. Only server2 has the address 192.0.2.2.
+        Files.writeString(directory.resolve("check"), "ip address | grep -q 192.0.2.2/ || exit 127\n");
+        lab.start("maglev {\ncommand.script: sh " + directory.resolve("check") + "\n}\n"
+                + "sam {\napplication {\nname: clock\ncommand: sleep 3600\n}\n}\n");
         awaitBothReady();
     }
 
@@ -214,6 +217,21 @@ class FloatingAddressIT {
         awaitServedBy(PLAIN.get(0), 2);
         set("floating.plain.check", "none");
         awaitOwner("plain", 1);
+    }
+
+    @Test
+    @Order(1)
+    void nodeThatCannotRunTheCheckOwnsOnlyIfNoOtherCan() throws Exception {
+        givePlainAddressesToServer1();
+        set("check.script.type", "command");
+        set("floating.plain.check", "script");
+        awaitStatus(1, "floating plain: The check script cannot run on this node \\(.*127");
+        awaitServedBy(PLAIN.get(0), 2);
+
+        Files.writeString(directory.resolve("check"), "exit 127\n");
+        awaitStatus(2, "floating plain: The check script cannot run on this node");
+        awaitServedBy(PLAIN.get(0), 1);
+        set("floating.plain.check", "none");
     }
 
     @Test

@@ -368,9 +368,12 @@ public final class Elector {
         long now = loop.nanoTime();
         Fitness fitness = fitness(floating);
         int usable = mayOwn ? usable(floating) : 0;
-        boolean mayPreempt = mayPreempt(floating, usable, now);
+        // A node that is about to yield must neither win the first election nor preempt.
+        boolean mayYield = usable > 0 && reachability.mayYieldSoon(floating, ability.links());
+        boolean mayPreempt = mayPreempt(floating, usable, now) && !mayYield;
         int priority = priority(floating);
-        boolean isPending = priority > 0 && (fitness.isPending() || !mayOwn) && now - changedNanos < MAX_PENDING_NANOS;
+        boolean isPending =
+                priority > 0 && (fitness.isPending() || !mayOwn || mayYield) && now - changedNanos < MAX_PENDING_NANOS;
         Tenure elsewhere = election.owner(name).isPresent() ? Tenure.OTHER_NODE : Tenure.VACANT;
         Tenure tenure = assignment.owned().contains(name) && !fitness.isIdle() ? Tenure.THIS_NODE : elsewhere;
         return new Bid(priority, usable, fitness.total(), isPending, mayPreempt, tenure);
@@ -519,7 +522,7 @@ public final class Elector {
         if (outlook == Level.BLOCKED
                 || floating.ids().stream().anyMatch(ability.obstacles()::containsKey)
                 || isSeparatedFromOwner(floating)
-                || reachability.hasWorseFirewall(floating, ability.links())) {
+                || reachability.ranksLower(floating, ability.links())) {
             return Role.BLOCKED;
         }
         return outlook == Level.PENDING || memberIds.isEmpty() ? Role.PENDING : Role.STANDBY;

@@ -41,6 +41,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -127,6 +128,7 @@ final class FloatingPass {
     private final Set<Long> ownMacs;
     private final Set<InetAddress> seen = new HashSet<>();
     private final Set<InetAddress> served = new HashSet<>();
+    private final Set<InetAddress> unchecked = new HashSet<>();
     private final Map<Lease, FloatingSettings> leases = new HashMap<>();
     private final Map<InetAddress, String> obstacles = new HashMap<>();
     private final Map<String, Standing> standings = new HashMap<>();
@@ -171,6 +173,9 @@ final class FloatingPass {
             floating.addresses().forEach(address -> obstacles.put(address.id(), reported.reason()));
         }
         verdict.warnings().forEach(warning -> problems.add(new Problem("floating " + name, warning)));
+        if (verdict.isUnchecked()) {
+            unchecked.addAll(floating.rankedIds());
+        }
         List<Site> sites = new ArrayList<>();
         List<Candidate> candidates = new ArrayList<>();
         for (Address address : floating.addresses()) {
@@ -520,8 +525,8 @@ final class FloatingPass {
     }
 
     Ability ability() {
-        Set<InetAddress> lastResort =
-                seen.stream().filter(readiness::isLastResort).collect(Collectors.toUnmodifiableSet());
+        Set<InetAddress> lastResort = Stream.concat(seen.stream().filter(readiness::isLastResort), unchecked.stream())
+                .collect(Collectors.toUnmodifiableSet());
         return new Ability(
                 Map.copyOf(fitness),
                 new Presence(Set.copyOf(ownMacs), Map.copyOf(ownHops)),

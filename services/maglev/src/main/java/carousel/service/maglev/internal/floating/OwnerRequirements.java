@@ -11,6 +11,7 @@ import carousel.service.maglev.internal.common.config.FloatingSettings.TrackedCh
 import carousel.service.maglev.internal.common.reconcile.AddressReadiness.Level;
 import carousel.service.maglev.internal.common.reconcile.AddressReadiness.Status;
 import carousel.service.maglev.internal.common.reconcile.HealthFinding;
+import carousel.service.maglev.internal.common.reconcile.HealthFinding.Basis;
 import carousel.service.maglev.internal.floating.FloatingHost.Abstention;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -39,11 +40,19 @@ public final class OwnerRequirements {
      * The result for one set of addresses.
      *
      * @param isPending whether a weighted check has no result yet
+     * @param isUnchecked whether a required check cannot run. The node then owns the addresses only if no other node
+     *     can, because a check that is broken on all nodes must not leave them without an owner
      * @param warnings the problems that do not prevent the node from owning the addresses
      */
-    record Verdict(Status status, Abstention abstention, int priorityChange, boolean isPending, List<String> warnings) {
+    record Verdict(
+            Status status,
+            Abstention abstention,
+            int priorityChange,
+            boolean isPending,
+            boolean isUnchecked,
+            List<String> warnings) {
         static Verdict abstaining(Abstention abstention) {
-            return new Verdict(Status.blocked(""), abstention, 0, false, List.of());
+            return new Verdict(Status.blocked(""), abstention, 0, false, false, List.of());
         }
     }
 
@@ -226,6 +235,7 @@ public final class OwnerRequirements {
         Status status = initial;
         int priorityChange = 0;
         boolean isPending = false;
+        boolean isUnchecked = false;
         List<String> warnings = new ArrayList<>();
         for (TrackedCheck check : checks) {
             HealthFinding finding = findings.get(check.probe().name());
@@ -237,16 +247,27 @@ public final class OwnerRequirements {
                 continue;
             }
             String subject = "The check " + check.probe().check().name();
+            boolean passes = finding.isAlive();
+            // A result that keeps the node from owning never expires, so a broken check cannot promote the node.
+            if (finding.basis() == Basis.NONE || (finding.basis() == Basis.STALE && passes != check.isReversed())) {
+                isUnchecked |= check.isRequired();
+                priorityChange += check.priorityChange(check.isReversed());
+                warnings.add(subject + " cannot run on this node (" + finding.detail() + "), "
+                        + (check.isRequired()
+                                ? "so the node owns the addresses only if no other node can"
+                                : "which costs " + Math.abs(check.weight()) + " of its priority")
+                        + ". Fix the cause.");
+                continue;
+            }
             if (!finding.isRun()) {
                 warnings.add(subject + " could not be run on this node (" + finding.detail() + ").");
             }
-            // A check that could not run is assumed to have the result that an owner needs, unless it failed before.
-            boolean passes = finding.isAlive() && (finding.isRun() || !check.isReversed());
             priorityChange += check.priorityChange(passes);
             if (passes != check.isReversed()) {
                 continue;
             }
-            String outcome = passes ? " passes on this node" : " fails on this node (" + finding.detail() + ")";
+            String cause = finding.isRun() ? finding.detail() : "when it last ran";
+            String outcome = passes ? " passes on this node" : " fails on this node (" + cause + ")";
             if (!check.isRequired()) {
                 warnings.add(subject + outcome + ", which costs " + Math.abs(check.weight()) + " of its priority.");
             } else if (status.level() != Level.BLOCKED) {
@@ -257,7 +278,7 @@ public final class OwnerRequirements {
                                 : ". Repair the service that it checks."));
             }
         }
-        return new Verdict(status, Abstention.NONE, priorityChange, isPending, warnings);
+        return new Verdict(status, Abstention.NONE, priorityChange, isPending, isUnchecked, warnings);
     }
 
     /** Returns whether an application is a singleton that is healthy on another node. */

@@ -21,8 +21,8 @@ import java.util.stream.Collectors;
  * Decides for which addresses this node yields, because clients are more likely to reach another node.
  *
  * <p>Invariant: a node yields only to an eligible member that ranks strictly higher, first by {@link Reach} and then by
- * its firewall. The best eligible member therefore never yields, and this evidence cannot leave an address without an
- * owner. Use only on the event loop.
+ * {@link LinkReport#lastResort}. The best eligible member therefore never yields, and this evidence cannot leave an
+ * address without an owner. Use only on the event loop.
  */
 final class Reachability {
     /** How long another node must rank higher. The nodes notice a fault of the whole network at different times. */
@@ -71,8 +71,7 @@ final class Reachability {
         Map<InetAddress, Integer> newCutOff = new HashMap<>();
         Map<InetAddress, Integer> newYielded = new HashMap<>();
         for (FloatingSettings floating : settings) {
-            for (FloatingSettings.Address each : floating.addresses()) {
-                InetAddress address = each.id();
+            for (InetAddress address : floating.rankedIds()) {
                 candidacies.forEach((member, candidacy) -> {
                     Bid bid = candidacy.bids().get(floating.name());
                     // A node that waits for a singleton is not eligible. It can show that this node is cut off, and the
@@ -85,7 +84,7 @@ final class Reachability {
                     }
                     LinkReport other = reports.getOrDefault(member, LinkReport.NONE);
                     boolean isCutOff = isCutOff(address, own, member.nodeId(), other);
-                    if (isCutOff || (bid.isEligible() && hasWorseFirewall(address, own, other))) {
+                    if (isCutOff || (bid.isEligible() && ranksLower(address, own, other))) {
                         long sinceNanos = outrankedSinceNanos.getOrDefault(address, nowNanos);
                         since.put(address, sinceNanos);
                         if (nowNanos - sinceNanos >= HOLD_NANOS) {
@@ -118,20 +117,38 @@ final class Reachability {
                 && there.reach().compareTo(here.reach()) > 0;
     }
 
-    private static boolean hasWorseFirewall(InetAddress address, LinkReport own, LinkReport other) {
+    private static boolean ranksLower(InetAddress address, LinkReport own, LinkReport other) {
         return own.lastResort().contains(address)
                 && !other.lastResort().contains(address)
                 && reach(other, address).compareTo(reach(own, address)) >= 0;
     }
 
-    /** Returns whether this node would yield an address for its firewall if all members that may own it were eligible. */
-    boolean hasWorseFirewall(FloatingSettings floating, LinkReport own) {
+    /** Returns whether this node would yield an address as its last resort if all members that may own it were eligible. */
+    boolean ranksLower(FloatingSettings floating, LinkReport own) {
         for (Map.Entry<GroupMember, OwnerCandidacy> member : candidacies.entrySet()) {
             Bid bid = member.getValue().bids().get(floating.name());
             LinkReport other = reports.getOrDefault(member.getKey(), LinkReport.NONE);
             if (bid != null
                     && bid.priority() > 0
-                    && floating.ids().stream().anyMatch(address -> hasWorseFirewall(address, own, other))) {
+                    && floating.ids().stream().anyMatch(address -> ranksLower(address, own, other))) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /**
+     * Returns whether this node is the last resort for an address that it has not yielded yet, and another member can
+     * take that address or is still running its first checks.
+     */
+    boolean mayYieldSoon(FloatingSettings floating, LinkReport own) {
+        for (Map.Entry<GroupMember, OwnerCandidacy> member : candidacies.entrySet()) {
+            Bid bid = member.getValue().bids().get(floating.name());
+            LinkReport other = reports.getOrDefault(member.getKey(), LinkReport.NONE);
+            if (bid != null
+                    && (bid.isEligible() || bid.isPending())
+                    && floating.rankedIds().stream()
+                            .anyMatch(address -> !yielded.containsKey(address) && ranksLower(address, own, other))) {
                 return true;
             }
         }
@@ -152,9 +169,7 @@ final class Reachability {
 
     /** Returns for how many addresses of a set this node yields. */
     int countYielded(FloatingSettings floating) {
-        return (int) floating.addresses().stream()
-                .filter(address -> yielded.containsKey(address.id()))
-                .count();
+        return (int) floating.rankedIds().stream().filter(yielded::containsKey).count();
     }
 
     /**

@@ -7,6 +7,7 @@ import carousel.service.maglev.internal.common.reconcile.AddressReadiness.Level;
 import carousel.service.maglev.internal.common.reconcile.AddressReadiness.Status;
 import carousel.service.maglev.internal.common.reconcile.HealthFinding;
 import carousel.service.maglev.internal.floating.FloatingHost.Abstention;
+import carousel.service.maglev.internal.floating.OwnerRequirements.Verdict;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -130,8 +131,11 @@ final class SpareChecks {
                 counted.add(check);
             }
         }
-        Status status =
-                OwnerRequirements.ofChecks(counted, Status.READY, findings).status();
+        Verdict verdict = OwnerRequirements.ofChecks(counted, Status.READY, findings);
+        Status status = verdict.status();
+        if (verdict.isUnchecked() && status.level() != Level.BLOCKED) {
+            return Status.blocked(String.join(" ", verdict.warnings()));
+        }
         return status.level() == Level.BLOCKED ? Status.blocked(status.reason() + REMEDY) : status;
     }
 

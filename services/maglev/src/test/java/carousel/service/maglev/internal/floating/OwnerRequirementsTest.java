@@ -11,6 +11,7 @@ import carousel.api.sam.SingletonStatus;
 import carousel.service.maglev.internal.common.config.FloatingSettings;
 import carousel.service.maglev.internal.common.reconcile.AddressReadiness.Level;
 import carousel.service.maglev.internal.common.reconcile.HealthFinding;
+import carousel.service.maglev.internal.common.reconcile.HealthFinding.Basis;
 import carousel.service.maglev.internal.floating.FloatingHost.Abstention;
 import carousel.service.maglev.internal.floating.OwnerRequirements.Verdict;
 import java.lang.reflect.Proxy;
@@ -31,15 +32,12 @@ class OwnerRequirementsTest {
     @CsvSource({
         "  0, '', passes,  READY,     0, 0",
         "  0, '', fails,   BLOCKED,   0, 0",
-        "  0, '', not run, READY,     0, 1",
         "  0, one, passes, BLOCKED,   0, 0",
         "  0, one, fails,  READY,     0, 0",
-        "  0, one, not run, READY,    0, 1",
         " +5, '', passes,  READY,     5, 0",
         "  5, '', fails,   READY,     0, 1",
         " -5, '', passes,  READY,     0, 0",
         " -5, '', fails,   READY,    -5, 1",
-        " -5, '', not run, READY,     0, 1",
         "  5, one, passes, READY,    -5, 1",
         "  5, one, fails,  READY,     0, 0",
         " -5, one, passes, READY,     0, 1",
@@ -49,12 +47,41 @@ class OwnerRequirementsTest {
             String weight, String reverse, String result, Level level, int change, int warnings) {
         FloatingSettings floating = TestElectors.parse(
                 "a", "addr: 192.0.2.1", "check: one", "weight.one: " + weight, "reverse: " + reverse);
-        HealthFinding finding = new HealthFinding(!result.equals("fails"), "", !result.equals("not run"));
+        HealthFinding finding = new HealthFinding(!result.equals("fails"), "");
         Verdict verdict =
                 requirements.of(floating, 1, Map.of(floating.probes().get(0).name(), finding));
         assertEquals(level, verdict.status().level());
         assertEquals(change, verdict.priorityChange());
         assertEquals(warnings, verdict.warnings().size());
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        " 0, '',  true,  NONE,   READY,   true,   0",
+        " 0, '',  true,  STALE,  READY,   true,   0",
+        " 0, '',  true,  RECENT, READY,   false,  0",
+        " 0, '',  false, STALE,  BLOCKED, false,  0",
+        " 0, one, true,  NONE,   READY,   true,   0",
+        " 0, one, false, STALE,  READY,   true,   0",
+        " 0, one, false, RECENT, READY,   false,  0",
+        " 0, one, true,  RECENT, BLOCKED, false,  0",
+        " 5, '',  true,  NONE,   READY,   false,  0",
+        " 5, '',  true,  RECENT, READY,   false,  5",
+        "-5, '',  true,  NONE,   READY,   false, -5",
+        " 5, one, true,  NONE,   READY,   false, -5",
+        "-5, one, true,  NONE,   READY,   false,  0"
+    })
+    void checkThatCannotRunDoesNotPass(
+            String weight, String reverse, boolean isAlive, Basis basis, Level level, boolean isUnchecked, int change) {
+        FloatingSettings floating = TestElectors.parse(
+                "a", "addr: 192.0.2.1", "check: one", "weight.one: " + weight, "reverse: " + reverse);
+        HealthFinding finding = new HealthFinding(isAlive, "no such file", basis);
+        Verdict verdict =
+                requirements.of(floating, 1, Map.of(floating.probes().get(0).name(), finding));
+        assertEquals(level, verdict.status().level());
+        assertEquals(isUnchecked, verdict.isUnchecked());
+        assertEquals(change, verdict.priorityChange());
+        assertTrue(verdict.warnings().getFirst().contains("(no such file)"), verdict.warnings()::toString);
     }
 
     @Test

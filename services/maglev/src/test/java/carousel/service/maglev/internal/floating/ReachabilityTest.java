@@ -2,6 +2,7 @@ package carousel.service.maglev.internal.floating;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import carousel.api.internal.maglev.BalancerStatus.Role;
@@ -9,6 +10,7 @@ import carousel.itest.doubles.Seeds;
 import carousel.service.maglev.internal.balancer.packet.Packets;
 import carousel.service.maglev.internal.common.agreement.LinkReport;
 import carousel.service.maglev.internal.common.agreement.LinkReport.Link;
+import carousel.service.maglev.internal.common.config.FloatingSettings;
 import carousel.service.maglev.internal.common.reconcile.AddressReadiness.Level;
 import carousel.service.maglev.internal.floating.FloatingHost.Abstention;
 import carousel.service.maglev.internal.floating.FloatingHost.Fitness;
@@ -27,6 +29,8 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs the link watches and electors of several nodes on a simulated switch. The ring has its own network. */
 class ReachabilityTest {
@@ -324,6 +328,51 @@ class ReachabilityTest {
         network.node(2).setFitness("a", new Fitness(0, 1, false));
         run(1000);
         assertOwners(1, 2, 1);
+    }
+
+    /** Lets a node report that it has finished its first checks, or that it cannot run them. */
+    private void finishChecks(FloatingSettings floating, int id, boolean canRun) {
+        Node node = network.node(id);
+        node.links = new LinkReport(List.of(), canRun ? Set.of() : Set.copyOf(floating.rankedIds()));
+        node.setFitness("a", new Fitness(1, 1, false));
+    }
+
+    private void assertOwnerThroughout(int millis, List<Integer> owners) {
+        for (int passed = 0; passed < millis; passed += 50) {
+            network.pass(50);
+            assertEquals(owners, network.owners("a"), "after " + passed + " ms");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"addr: 192.0.2.10", "quorum: yes"})
+    void preferredNodeThatCannotRunItsCheckOwnsOnlyAsLastResort(String key) {
+        FloatingSettings floating = TestElectors.parse("a", key, "priority.1: 200", "preempt: yes");
+        network = new TestElectors(1, 1, List.of(floating));
+        for (int id = 1; id <= 2; id++) {
+            network.start(id).setFitness("a", new Fitness(0, 1, true));
+        }
+        network.pass(500);
+        finishChecks(floating, 1, false);
+        assertOwnerThroughout(500, List.of());
+        finishChecks(floating, 2, true);
+        for (int passed = 0; passed < 2000; passed += 50) {
+            network.pass(50);
+            assertNotEquals(List.of(1), network.owners("a"), "the first election");
+        }
+        assertOwnerThroughout(15_000, List.of(2));
+
+        network.node(1).setFitness("a", new Fitness(0, 1, false));
+        network.pass(500);
+        finishChecks(floating, 1, false);
+        assertOwnerThroughout(3000, List.of(2));
+
+        finishChecks(floating, 2, false);
+        network.pass(3000);
+        assertOwnerThroughout(3000, List.of(1));
+        finishChecks(floating, 2, true);
+        network.pass(3000);
+        assertOwnerThroughout(3000, List.of(2));
     }
 
     @Test

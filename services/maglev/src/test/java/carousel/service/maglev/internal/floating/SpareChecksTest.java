@@ -11,6 +11,7 @@ import carousel.service.maglev.internal.common.config.FloatingSettings;
 import carousel.service.maglev.internal.common.config.InvalidConfigurationException;
 import carousel.service.maglev.internal.common.reconcile.AddressReadiness.Level;
 import carousel.service.maglev.internal.common.reconcile.HealthFinding;
+import carousel.service.maglev.internal.common.reconcile.HealthFinding.Basis;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
@@ -117,11 +118,18 @@ class SpareChecksTest {
 
     @Test
     void passProvesNothingIfTheCheckDidNotRunOrTheSingletonRunsNowhere() throws InvalidConfigurationException {
-        pass(new HealthFinding(true, "no such file", false));
+        pass(new HealthFinding(true, "no such file", Basis.NONE));
         setSingleton(State.STANDBY, 0);
         pass(PASSES);
         setSingleton(State.STANDBY, 2);
         assertEquals(Level.READY, pass(FAILS));
+    }
+
+    @Test
+    void checkThatCountsBlocksASpareThatCanNoLongerRunIt() throws InvalidConfigurationException {
+        pass(PASSES);
+        assertEquals(Level.READY, pass(new HealthFinding(true, "no such file", Basis.RECENT)));
+        assertEquals(Level.BLOCKED, pass(new HealthFinding(true, "no such file", Basis.STALE)));
     }
 
     @Test

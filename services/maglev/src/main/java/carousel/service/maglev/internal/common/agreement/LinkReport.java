@@ -9,8 +9,8 @@ import java.util.Set;
  * What a node can reach on the interfaces of the floating addresses. It is no input to the election.
  * Each node compares the reports, and withdraws only its own bid.
  *
- * @param lastResort the addresses that the node should own only if no other node can, because its firewall seems to
- *     drop their packets
+ * @param lastResort the addresses that the node should own only if no other node can, for example because its
+ *     firewall seems to drop their packets, or because it cannot run their check
  */
 public record LinkReport(List<Link> links, Set<InetAddress> lastResort) implements BalancerMessages.ElectionMessage {
     public static final LinkReport NONE = new LinkReport(List.of(), Set.of());

@@ -98,6 +98,11 @@ public record FloatingSettings(
         return addresses.stream().map(Address::id).toList();
     }
 
+    /** Returns the ids by which the nodes compare their reports. A section without an address has a stand-in. */
+    public List<InetAddress> rankedIds() {
+        return addresses.isEmpty() ? List.of(LinkLocalIds.standIn(name)) : ids();
+    }
+
     public Interfaces interfacesOf(Address address) {
         return Objects.requireNonNull(interfacesById.get(address.id()));
     }

@@ -31,6 +31,11 @@ public final class LinkLocalIds {
                 address, MULTICAST_BITS | UUID.nameUUIDFromBytes(names).getMostSignificantBits());
     }
 
+    /** Returns an id for a section that has no address. */
+    static InetAddress standIn(String section) {
+        return idOf(InetAddress.ofLiteral("::"), List.of(section));
+    }
+
     /** Returns the address that has this {@link FloatingSettings.Address#id}. */
     public static InetAddress addressOf(InetAddress id) {
         return id.isMulticastAddress() ? withPrefix(id, LINK_LOCAL_PREFIX) : id;

@@ -13,6 +13,7 @@ import carousel.service.maglev.internal.common.health.Check;
 import carousel.service.maglev.internal.common.health.CheckResult;
 import carousel.service.maglev.internal.common.health.Probe;
 import carousel.service.maglev.internal.common.reconcile.HealthFinding;
+import carousel.service.maglev.internal.common.reconcile.HealthFinding.Basis;
 import java.net.InetAddress;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -98,6 +99,9 @@ final class HealthMonitor {
         /** The number of consecutive check results that contradict the current health state (alive or dead). */
         private int contraryResults;
 
+        /** The number of consecutive attempts that could not run, up to the fall threshold. */
+        private int missedRuns;
+
         private boolean isPending;
         private long startedNanos;
 
@@ -111,6 +115,7 @@ final class HealthMonitor {
                 isDead = before.isDead;
                 detail = before.detail;
                 notRunReason = before.notRunReason;
+                missedRuns = before.missedRuns;
                 statistics = before.statistics;
             }
         }
@@ -128,7 +133,8 @@ final class HealthMonitor {
                 return new HealthFinding(!isDead, detail);
             }
             boolean staysDead = isDead && !probe.isVotedOn();
-            return new HealthFinding(!staysDead, staysDead ? detail : notRunReason, false);
+            Basis age = missedRuns < probe.check().fall() ? Basis.RECENT : Basis.STALE;
+            return new HealthFinding(!staysDead, notRunReason, hasVerdict() ? age : Basis.NONE);
         }
 
         void check() {
@@ -150,6 +156,9 @@ final class HealthMonitor {
             boolean wasDead = isDead;
             String earlierReason = notRunReason;
             notRunReason = result.outcome() == CheckResult.Outcome.UNAVAILABLE ? result.detail() : null;
+            missedRuns = notRunReason == null
+                    ? 0
+                    : Math.min(missedRuns + 1, probe.check().fall());
             if (notRunReason == null) {
                 count(result);
             }

@@ -11,6 +11,7 @@ import carousel.service.maglev.internal.common.health.BackendProber;
 import carousel.service.maglev.internal.common.health.CheckResult;
 import carousel.service.maglev.internal.common.health.Probe;
 import carousel.service.maglev.internal.common.reconcile.HealthFinding;
+import carousel.service.maglev.internal.common.reconcile.HealthFinding.Basis;
 import java.net.InetAddress;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -142,6 +143,23 @@ class HealthMonitorTest {
         completeCheck(true);
         completeCheck(true);
         assertEquals(Map.of(FIRST, new HealthFinding(true, "")), monitor.findings());
+    }
+
+    private List<Basis> failToRun() {
+        pending.remove().accept(CheckResult.unavailable("no such file"));
+        loop.advanceMillis(2000);
+        return monitor.findings().values().stream().map(HealthFinding::basis).toList();
+    }
+
+    @Test
+    void verdictExpiresAfterFallAttemptsThatCannotRun() throws InvalidConfigurationException {
+        monitor.apply(configuration());
+        assertEquals(List.of(Basis.NONE), failToRun());
+        completeCheck(true);
+        assertEquals(List.of(Basis.RECENT), failToRun());
+        assertEquals(List.of(Basis.STALE), failToRun());
+        completeCheck(true);
+        assertEquals(List.of(Basis.RECENT), failToRun());
     }
 
     @Test
