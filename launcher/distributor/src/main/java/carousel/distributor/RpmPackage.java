@@ -115,7 +115,8 @@ final class RpmPackage {
         }
         builder.addRecommends("iproute", "");
         if (packageName == PackageName.MEMBER) {
-            for (String optional : List.of("libbpf", "lksctp-tools", "nftables", "pacemaker", "pcs")) {
+            builder.addRecommends("nftables", "");
+            for (String optional : List.of("libbpf", "lksctp-tools", "pacemaker", "pcs")) {
                 builder.addSuggests(optional, "");
             }
         }
