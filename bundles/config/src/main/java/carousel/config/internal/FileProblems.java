@@ -14,7 +14,6 @@ import carousel.config.internal.reload.FileDifferences;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.osgi.framework.BundleContext;
@@ -27,7 +26,8 @@ import org.osgi.service.component.annotations.ReferencePolicy;
 
 /**
  * Reports a corosync.conf that is meant for a satellite, or that the next start would read differently from what runs.
- * It reads the file on request.
+ * It reads the file on request. A query stays pending while the disk hangs, so that the status reports the missing
+ * result instead of an old one.
  */
 @Component(
         configurationPolicy = ConfigurationPolicy.IGNORE,
@@ -35,8 +35,6 @@ import org.osgi.service.component.annotations.ReferencePolicy;
         property = "carousel.problems=file",
         immediate = true)
 public final class FileProblems implements ServiceReport.Source {
-    private static final long DISK_TIMEOUT_MILLIS = 1000;
-
     private final Node node;
     private final boolean isEmbedded;
     private final boolean isRingMember;
@@ -47,8 +45,6 @@ public final class FileProblems implements ServiceReport.Source {
 
     /** The latest comparison. No other begins while it waits for the disk. Guarded by this. */
     private CompletableFuture<List<Problem>> comparison = CompletableFuture.completedFuture(List.of());
-
-    private volatile List<Problem> latest = List.of();
 
     /** @param launcher null in an embedded node, whose file is generated */
     @Activate
@@ -68,10 +64,7 @@ public final class FileProblems implements ServiceReport.Source {
         if (comparison.isDone() && !isEmbedded) {
             comparison = started.thenCombineAsync(node.configuration(), this::compare, ThreadPools.shared());
         }
-        return comparison
-                .copy()
-                .completeOnTimeout(latest, DISK_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)
-                .thenApply(ServiceReport::of);
+        return comparison.thenApply(ServiceReport::of);
     }
 
     private List<Problem> compare(ClusterConfiguration first, ClusterConfiguration running) {
@@ -96,7 +89,6 @@ public final class FileProblems implements ServiceReport.Source {
             // A managed node reports an edit of its file itself, with another remedy.
             problems.removeIf(problem -> problem.kind().equals("file_not_loaded"));
         }
-        latest = List.copyOf(problems);
-        return latest;
+        return List.copyOf(problems);
     }
 }
