@@ -69,7 +69,8 @@ public final class LocalHost implements ProcessHost {
     private final OutputTrimmer trimmer = new OutputTrimmer(
             ThreadPools.upTo(1, "carousel-sam-output", Duration.ofSeconds(10)),
             this::output,
-            name -> outputOffsets.put(name, 0L));
+            (name, removedBytes) ->
+                    outputOffsets.computeIfPresent(name, (_, offset) -> Math.max(0, offset - removedBytes)));
 
     /** Creates the directory, accessible only to the node's user, and unpacks the scripts and the client library. */
     public LocalHost(Path directory, Path runtimeDirectory) throws IOException {

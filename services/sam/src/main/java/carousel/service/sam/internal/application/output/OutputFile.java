@@ -1,6 +1,9 @@
 package carousel.service.sam.internal.application.output;
 
+import carousel.common.process.Program;
 import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.nio.ByteBuffer;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
@@ -8,19 +11,25 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.time.Duration;
 import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * The file that receives an application's standard output and error. Unlike a pipe, it needs no reader for the
- * application to keep running. When it exceeds the size limit, its tail is copied to {@code .1} and it is truncated.
+ * application to keep running. When it exceeds the size limit, its content moves to {@code .1}.
  */
 public record OutputFile(Path path) {
     private static final Logger LOG = LoggerFactory.getLogger("SAM");
     public static final String NAME = "output.log";
 
-    private static final long MAX_BYTES = 1 << 20;
+    private static final int MAX_BYTES = 1 << 20;
+
+    /** A file system removes only whole blocks from the start of a file, and never the last one. */
+    private static final int BLOCK_BYTES = 4096;
+
+    private static final Duration COLLAPSE_TIMEOUT = Duration.ofMinutes(1);
     private static final int LAST_BYTES = 4096;
     private static final int LAST_LINES = 10;
 
@@ -40,7 +49,7 @@ public record OutputFile(Path path) {
     public List<String> lastLines(long beginBytes) {
         try {
             // Skip a truncated first line: it could start in the middle of a secret, which would escape masking.
-            boolean isTruncated = sizeBytes() - beginBytes > LAST_BYTES;
+            boolean isTruncated = sizeBytes() - beginBytes > LAST_BYTES || (beginBytes == 0 && beginsInALine());
             List<String> lines = new String(tail(beginBytes, LAST_BYTES), StandardCharsets.UTF_8)
                     .stripTrailing()
                     .lines()
@@ -50,6 +59,12 @@ public record OutputFile(Path path) {
         } catch (IOException e) {
             return List.of();
         }
+    }
+
+    /** Returns whether the first line began in the rotated file. */
+    private boolean beginsInALine() throws IOException {
+        return Files.exists(rotated())
+                && new String(new OutputFile(rotated()).tail(0, 1), StandardCharsets.ISO_8859_1).matches("[^\n]");
     }
 
     private byte[] tail(long beginBytes, long maxBytes) throws IOException {
@@ -76,24 +91,73 @@ public record OutputFile(Path path) {
     }
 
     /**
-     * Rotates the file if it is too large, by copying its tail and truncating it. The application writes in append
-     * mode, so its next output goes to the start of the emptied file.
+     * Rotates the file if it is too large. The application keeps its descriptor and writes in append mode, so the file
+     * has to shrink in place.
      *
-     * @return whether the file was truncated
+     * @return the number of bytes that were removed from its start
      */
-    boolean trim() {
-        try {
-            if (sizeBytes() <= MAX_BYTES) {
-                return false;
+    long trim() {
+        if (sizeBytes() <= MAX_BYTES) {
+            return 0;
+        }
+        try (FileChannel file = FileChannel.open(path, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
+            long endBytes = (file.size() - 1) / BLOCK_BYTES * BLOCK_BYTES;
+            if (endBytes < MAX_BYTES) {
+                return 0; // the application has truncated it
             }
-            Files.write(rotated(), tail(0, MAX_BYTES));
-            try (FileChannel file = FileChannel.open(path, StandardOpenOption.WRITE)) {
-                file.truncate(0);
+            long beginBytes = endBytes - MAX_BYTES;
+            ByteBuffer content = ByteBuffer.allocate(2 * MAX_BYTES).limit(MAX_BYTES);
+            read(file.position(beginBytes), content);
+            rotateLast(content);
+            if (collapse(endBytes)) {
+                return endBytes;
             }
-            return true;
+            // Output between these two calls is lost, so nothing else may happen there.
+            read(file, content.limit(content.capacity()));
+            file.truncate(0);
+            rotateLast(content);
+            return beginBytes + content.position();
         } catch (IOException e) {
             LOG.warn("Cannot rotate {}, so it keeps growing: {}", path, e.getMessage());
-            return false;
+            return 0;
         }
+    }
+
+    private static void read(FileChannel file, ByteBuffer content) throws IOException {
+        int count;
+        do {
+            count = file.read(content);
+        } while (count > 0);
+    }
+
+    private void rotateLast(ByteBuffer content) throws IOException {
+        byte[] last = new byte[Math.min(content.position(), MAX_BYTES)];
+        content.get(content.position() - last.length, last);
+        Files.write(rotated(), last);
+    }
+
+    /**
+     * Removes the start of the file. The kernel orders that with the application's writes, so none is lost.
+     *
+     * @return false if that is impossible, as on tmpfs and Btrfs
+     * @throws IOException if the result is unknown
+     */
+    private boolean collapse(long bytes) throws IOException {
+        List<String> command =
+                List.of("fallocate", "--collapse-range", "--length", Long.toString(bytes), path.toString());
+        Program.Result result;
+        try {
+            result = Program.of(command).discardOutput().run(COLLAPSE_TIMEOUT);
+        } catch (IOException e) {
+            LOG.debug("Cannot run fallocate for {}", path, e);
+            return false;
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new InterruptedIOException("the supervisor is stopping");
+        }
+        if (result.timedOut()) {
+            throw new IOException("fallocate did not finish within " + COLLAPSE_TIMEOUT.toSeconds() + " s");
+        }
+        return result.succeeded();
     }
 }

@@ -4,8 +4,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
-import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.ObjLongConsumer;
 
 /** Trims the output files on another thread, so that a stalled disk cannot delay heartbeats. Thread-safe. */
 public final class OutputTrimmer {
@@ -16,15 +16,15 @@ public final class OutputTrimmer {
 
     private final Executor thread;
     private final Function<String, OutputFile> files;
-    private final Consumer<String> truncated;
+    private final ObjLongConsumer<String> trimmed;
     private final Set<String> pending = ConcurrentHashMap.newKeySet();
     private final Map<String, Checked> checked = new ConcurrentHashMap<>();
 
-    /** @param truncated gets the name of an application after its file has been emptied */
-    public OutputTrimmer(Executor thread, Function<String, OutputFile> files, Consumer<String> truncated) {
+    /** @param trimmed gets the name of an application, and the number of bytes removed from the start of its file */
+    public OutputTrimmer(Executor thread, Function<String, OutputFile> files, ObjLongConsumer<String> trimmed) {
         this.thread = thread;
         this.files = files;
-        this.truncated = truncated;
+        this.trimmed = trimmed;
     }
 
     /** Checks the file of an application if that is due. Call it once per second. */
@@ -46,8 +46,9 @@ public final class OutputTrimmer {
         try {
             OutputFile file = files.apply(name);
             long sizeBytes = file.sizeBytes();
-            if (file.trim()) {
-                truncated.accept(name);
+            long removedBytes = file.trim();
+            if (removedBytes > 0) {
+                trimmed.accept(name, removedBytes);
                 forget(name);
             } else {
                 checked.put(name, new Checked(sizeBytes, sizeBytes == earlierBytes ? MAX_POLLS_PER_CHECK - 1 : 0));

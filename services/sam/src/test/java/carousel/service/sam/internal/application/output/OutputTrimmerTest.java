@@ -23,7 +23,7 @@ class OutputTrimmerTest {
                     task.run();
                 },
                 name -> new OutputFile(file),
-                name -> {});
+                (_, _) -> {});
         for (poll[0] = 1; poll[0] <= 14; poll[0]++) {
             if (poll[0] >= 9) {
                 Files.writeString(file, "a line", StandardOpenOption.APPEND);
