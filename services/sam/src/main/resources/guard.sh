@@ -72,7 +72,7 @@ send() {
     kill -s "$1" -- "-$2" || kill -s "$1" "$2"
 }
 
-# The subreaper must know of the stop before the main process exits, or it kills the other processes.
+# The subreaper must know of the stop before the main process exits, or it signals the group a second time.
 request_exit() {
     case $1 in INT | QUIT) [ -z "$reaper" ] || kill -s WINCH "$reaper" ;; esac
     [ -z "$reaper" ] || kill -s URG "$reaper"

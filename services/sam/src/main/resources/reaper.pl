@@ -1,11 +1,15 @@
 # Runs an application as a child subreaper (prctl(2)), so that every orphan among its descendants becomes a child of
-# this process. When the application's main process exits, kills all descendants, and exits with that status after the
-# last of them. SIGTERM kills the main process. SIGURG announces a stop: the descendants may then outlive the main
-# process until SIGTERM arrives, and the exit status is that of SIGKILL if any of them has to be killed. SIGWINCH says
-# that the stop signal is SIGINT or SIGQUIT, which a shell's background jobs ignore.
-#   reaper.pl NUMBER COMMAND...     NUMBER is that of the system call prctl
-# Standard error gets two lines for the supervisor: the pid of the main process, and later the number of processes that
-# it has left. The script uses no module, so that it starts quickly and needs only the interpreter.
+# this process. Exits with the status of the application's main process, after the last descendant. If the main process
+# exits by itself, its process group gets SIGNAL, and the other groups get SIGTERM. SIGTERM to this process kills all
+# descendants; the supervisor or the guard sends it when the time to stop is over. SIGURG announces a stop for which the
+# guard signals the main process's group: the exit status is then that of SIGKILL if any descendant has to be killed.
+# SIGWINCH says that the stop signal is SIGINT or SIGQUIT, which a shell's background jobs ignore.
+#   reaper.pl NUMBER SIGNAL COMMAND...     NUMBER is that of the system call prctl
+# Standard error gets these lines for the supervisor:
+#   1. the pid of the main process
+#   2. the number of processes that it has left: at its exit, or at the end of an announced stop
+#   3. "stopped", if those processes have all exited without a kill
+# The script uses no module, so that it starts quickly and needs only the interpreter.
 my $PR_SET_CHILD_SUBREAPER = 36;
 my $WNOHANG = 1;
 my $KILLED_STATUS = 137;
@@ -14,6 +18,7 @@ $SIG{TERM} = sub { $is_terminated = 1; kill 'KILL', $main if $main };
 
 if ($ARGV[0] ne 'wait') {
     my $prctl = 0 + shift @ARGV;
+    my $signal = shift @ARGV;
     syscall($prctl, $PR_SET_CHILD_SUBREAPER, 1, 0, 0, 0) == 0 or die "prctl failed: $!\n";
     $main = fork;
     defined $main or die "fork failed: $!\n";
@@ -33,11 +38,12 @@ if ($ARGV[0] ne 'wait') {
     # also overwrite the mark in the environment.
     $SIG{TERM} = 'IGNORE';
     kill 'KILL', $main if $is_terminated;
-    exec $^X, $0, 'wait', $main;
+    exec $^X, $0, 'wait', $main, $signal;
     kill 'KILL', $main;
     die "exec failed: $!\n";
 }
 $main = $ARGV[1];
+my $stop_signal = $ARGV[2];
 kill 'KILL', $main if $is_terminated;
 $SIG{$_} = 'IGNORE' for qw(PIPE HUP INT QUIT USR1 USR2);
 $SIG{WINCH} = sub { $is_interrupted = 1 };
@@ -79,15 +85,15 @@ sub ignores_interrupts {
 }
 
 # The sender is a child too, so the stop also waits for it.
-sub terminate_group {
-    my ($group) = @_;
+sub signal_group {
+    my ($signal, $group) = @_;
     my $sender = fork;
     return if $sender;
     if (defined $sender) {
         open STDERR, '>', '/dev/null';
-        exec $^X, $0 =~ s/reaper\.pl$/stop-order.pl/r, 'TERM', -$group;
+        exec $^X, $0 =~ s/reaper\.pl$/stop-order.pl/r, $signal, -$group;
     }
-    kill 'TERM', -$group;
+    kill $signal, -$group;
     exit if defined $sender;
 }
 
@@ -100,7 +106,7 @@ sub await_descendants {
     while (!$is_terminated && has_children()) {
         for my $child (children()) {
             my ($pid, $group) = @$child;
-            terminate_group($group) if $group > 1 && !$is_signalled{$group}++;
+            signal_group('TERM', $group) if $group > 1 && !$is_signalled{$group}++;
             next if !$is_interrupted || $group != $main_group || !ignores_interrupts($pid);
             # The reader of a pipeline exits after its writer; see stop-order.pl.
             kill 'TERM', $pid if !-p "/proc/$pid/fd/0" && !$is_asked{$pid}++;
@@ -110,14 +116,24 @@ sub await_descendants {
     }
 }
 
-if ($is_stopping) {
-    await_descendants();
-    $status = $KILLED_STATUS if has_children() || $was_orphan_killed;
+sub report_leftovers {
+    syswrite STDERR, (has_children() ? scalar(children()) || 1 : 0) . "\n";
 }
+
+my $is_unannounced = !$is_stopping && !$is_terminated && has_children();
+if ($is_unannounced) {
+    report_leftovers(); # starts the supervisor's timeout
+    $is_interrupted = $stop_signal =~ /^(INT|QUIT)$/;
+    signal_group($stop_signal, $main_group);
+}
+await_descendants() if $is_stopping || $is_unannounced;
+my $is_kill = has_children() || $was_orphan_killed;
+$status = $KILLED_STATUS if $is_stopping && $is_kill;
 # Perl resets handlers while it exits, so a late SIGTERM from the guard would replace the status with its own.
 $SIG{TERM} = 'IGNORE';
 
-syswrite STDERR, (has_children() ? scalar(children()) || 1 : 0) . "\n";
+report_leftovers() if !$is_unannounced;
+syswrite STDERR, "stopped\n" if !$is_kill;
 my $delay = 0.001;
 while (has_children()) {
     for my $child (children()) {

@@ -212,6 +212,79 @@ class DescendantsTest {
         assertEquals(List.of(), kills());
     }
 
+    /** The server needs longer than the time between two polls of the supervisor. */
+    @ParameterizedTest
+    @CsvSource(delimiter = ':', textBlock = """
+            TERM : $server TERM
+            USR1 : $server USR1
+            USR1 : setsid $server TERM
+            TERM : $server TERM | cat
+            """)
+    void serverSavesBeforeTheRestartWhenItsWrapperExits(String signal, String job) throws Exception {
+        Path server = Files.writeString(directory.resolve("server.pl"), """
+                $| = 1;
+                $SIG{$ARGV[0]} = sub { select undef, undef, undef, 1.2; print "saved\\n"; exit };
+                print "ready\\n";
+                sleep 1 while 1;
+                """);
+        Path wrapper = Files.writeString(directory.resolve("app.sh"), """
+                server='perl %s'
+                [ ! -e started ] || { echo restarted; exec sleep 600; }
+                : > started
+                %s &
+                until grep -q ready output.log; do sleep 0.01; done
+                exit 3
+                """.formatted(server, job));
+        node.configure("command: sh " + wrapper, "warn_signal: " + signal, "stop_timeout: 30000");
+        node.await(() -> node.output().contains("restarted"));
+        assertEquals(List.of("ready", "saved", "restarted"), node.output());
+        assertEquals("exited with status 3", node.status().lastFailure());
+        assertEquals(List.of(), kills());
+    }
+
+    /** Returns a command that exits, and leaves a child which prints its pid and only logs SIGTERM. */
+    private String commandWithStubbornChild() throws IOException {
+        return "command: sh " + Files.writeString(directory.resolve("app.sh"), """
+                perl -e '$| = 1; $SIG{TERM} = sub { print "warned\\n" }; print "$$\\n"; sleep 1 while 1' &
+                until [ -s output.log ]; do sleep 0.01; done
+                exit 3
+                """);
+    }
+
+    @Test
+    void childOfAnExitedWrapperIsKilledAfterItsTimeAndReported() throws Exception {
+        node.configure(commandWithStubbornChild(), "recovery: quit", "stop_timeout: 1000");
+        long child = daemon(1);
+        node.await(() -> node.status().state() == State.FAILED);
+        assertFalse(runs(child));
+        assertEquals(
+                "exited with status 3, and was killed, because it did not stop within 1 s",
+                node.status().lastFailure());
+        assertEquals(
+                List.of(Problem.Severity.NOTE),
+                kills().stream().map(Problem::severity).toList());
+    }
+
+    @Test
+    void guardKillsTheChildOfAnExitedWrapperWhenTheLeaseEnds() throws Exception {
+        node.setLease(600_000);
+        node.configure(commandWithStubbornChild(), "singleton: yes", "stop_timeout: 600000");
+        long child = daemon(1);
+        node.await(() -> node.output().contains("warned") && node.status().state() == State.STOPPING);
+        assertTrue(runs(child));
+        CompletableFuture<Void> disk = new CompletableFuture<>();
+        node.blockPlacement(disk);
+        CompletableFuture<Void> blocked = node.submit(supervisor -> disk.join());
+        try {
+            node.setLease(300);
+            node.await(() -> !runs(child));
+        } finally {
+            disk.complete(null);
+        }
+        blocked.join();
+        node.await(() -> kills().size() == 1);
+    }
+
     private List<Problem> kills() {
         return node.problems().stream()
                 .filter(problem -> problem.kind().equals("application_killed"))
@@ -227,7 +300,7 @@ class DescendantsTest {
         node.await(() -> node.status().state() == State.FAILED);
         assertFalse(runs(second));
         assertEquals(
-                "went into the background, so its processes were killed",
+                "went into the background, so its processes were stopped",
                 node.status().lastFailure());
     }
 
@@ -254,7 +327,7 @@ class DescendantsTest {
         Path script = Path.of(DescendantsTest.class.getResource("/reaper.pl").toURI());
         for (int attempt = 0; attempt < 100; attempt++) {
             Process reaper =
-                    new ProcessBuilder("sh", "-c", "sleep 600 & exec perl $0 wait $!", script.toString()).start();
+                    new ProcessBuilder("sh", "-c", "sleep 600 & exec perl $0 wait $! TERM", script.toString()).start();
             BufferedReader reports = reaper.errorReader();
             ProcessHandle.of(Long.parseLong(reports.readLine())).orElseThrow().destroyForcibly();
             reports.readLine();
@@ -274,8 +347,9 @@ class DescendantsTest {
                 """);
         Path script = Path.of(DescendantsTest.class.getResource("/reaper.pl").toURI());
         String prctl = System.getProperty("os.arch").equals("aarch64") ? "167" : "157";
-        Process reaper =
-                new ProcessBuilder("perl", "-I" + directory, "-MEarlyStop", script.toString(), prctl, "true").start();
+        Process reaper = new ProcessBuilder(
+                        "perl", "-I" + directory, "-MEarlyStop", script.toString(), prctl, "TERM", "true")
+                .start();
         assertEquals(128 + 15, reaper.waitFor());
     }
 

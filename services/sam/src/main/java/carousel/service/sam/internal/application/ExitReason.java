@@ -43,7 +43,7 @@ final class ExitReason {
             return "exited, because " + units.get(index) + " has failed";
         }
         if (isBackgrounded(status, report)) {
-            return "went into the background, so its processes were killed";
+            return "went into the background, so its processes were stopped";
         }
         int signal = status - SIGNAL_STATUS_BASE;
         // A normal exit with such a status looks the same.

@@ -36,6 +36,9 @@ public final class Instance {
 
     private static final long DESCENDANT_POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
+    /** The time that a subreaper has to kill and exit. The cleanup would kill it too, and lose the exit status. */
+    private static final long REAPER_EXIT_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+
     /** The application that this instance belongs to. */
     interface Owner {
         ApplicationPublisher statusPublisher();
@@ -86,6 +89,7 @@ public final class Instance {
     private boolean wasReady;
     private boolean isStopping;
     private boolean hasExitedUnrequested;
+    private boolean awaitsDescendants;
     private boolean hasUnitStopped;
     private boolean hasLostQuorum;
     private long killNanos;
@@ -99,7 +103,7 @@ public final class Instance {
     private long firstHealthyMillis;
     private long lastHealthyMillis;
 
-    /** Null until the main process has exited. */
+    /** Null until the main process has exited, and a command's other processes have had their time. */
     private @Nullable Cleanup cleanup;
 
     /** Why the supervisor is terminating the instance as failed; empty if it is not. */
@@ -128,8 +132,9 @@ public final class Instance {
     void poll() {
         observe();
         exit.poll();
-        if (process instanceof ReapedProcess reaped && reaped.isAlive() && reaped.hasMainExited()) {
-            mainExited(); // the subreaper still waits for other processes
+        noticeUnrequestedExit();
+        if (hasOnlyDescendants() && (!awaitsDescendants || loop.nanoTime() - killNanos > REAPER_EXIT_NANOS)) {
+            mainExited(); // the subreaper still waits for processes that it has killed
         }
         if (settings.unit().isEmpty()) {
             return;
@@ -150,16 +155,42 @@ public final class Instance {
         }
     }
 
-    /** Lets the other processes of a stopping command finish. A subreaper and the script of units do that themselves. */
+    private boolean hasOnlyDescendants() {
+        return process instanceof ReapedProcess reaped && reaped.isAlive() && reaped.hasMainExited();
+    }
+
+    /** Begins the timeout if the main process has exited by itself. The subreaper has already sent the signals. */
+    private void noticeUnrequestedExit() {
+        if (!isStopping && hasOnlyDescendants()) {
+            awaitDescendants();
+        }
+    }
+
+    /** Gives the processes that outlive a command's unrequested exit the time of a stop after a fault. */
+    private void awaitDescendants() {
+        observe();
+        hasExitedUnrequested = true;
+        awaitsDescendants = true;
+        owner.statusPublisher().unmonitored(); // Health checks end, so the watchdog must expect no updates.
+        killAfter(StopTimeouts.afterFaultMillis(settings));
+    }
+
+    /** Lets the other processes of a command finish. A subreaper and the script of units do that themselves. */
     private void processExited() {
-        if (isStopping
-                && killNanos - loop.nanoTime() > 0
-                && settings.unit().isEmpty()
-                && !(process instanceof ReapedProcess)
-                && context.host().hasLeftovers(settings.name(), owner.spareId())) {
-            descendantPoll.start(DESCENDANT_POLL_NANOS);
-        } else {
+        boolean hasTime =
+                isStopping ? killNanos - loop.nanoTime() > 0 : guard.process().isAlive();
+        if (!hasTime
+                || !settings.unit().isEmpty()
+                || process instanceof ReapedProcess
+                || !context.host().hasLeftovers(settings.name(), owner.spareId())) {
             mainExited();
+            return;
+        }
+        descendantPoll.start(DESCENDANT_POLL_NANOS);
+        if (!isStopping) {
+            report = context.host().inspect(settings.name(), guard.pid(), number, process);
+            guard.signal(settings.warningSignal(), process);
+            awaitDescendants();
         }
     }
 
@@ -168,7 +199,7 @@ public final class Instance {
             return;
         }
         observe();
-        boolean isUnrequested = !isStopping;
+        boolean isUnrequested = !isStopping || awaitsDescendants;
         hasExitedUnrequested = isUnrequested;
         hasUnitStopped = isUnrequested && !settings.unit().isEmpty() && !process.isAlive() && process.exitValue() == 0;
         // When one unit of a chain fails, the others still stop cleanly, unless no guard is left to enforce the lease.
@@ -185,7 +216,9 @@ public final class Instance {
         killNanos = loop.nanoTime() + TimeUnit.MILLISECONDS.toNanos(graceMillis);
         deadline.cancel();
         checks.stop();
-        report = context.host().inspect(settings.name(), guard.pid(), number, process);
+        if (report.leftovers() == 0) { // otherwise they were counted before they stopped
+            report = context.host().inspect(settings.name(), guard.pid(), number, process);
+        }
         guard.instanceExited(process);
         cleanup = new Cleanup(settings, context, process, owner::spareId, graceMillis, () -> allExited(isUnrequested));
         cleanup.run();
@@ -197,11 +230,13 @@ public final class Instance {
         }
         if (!isUnrequested) {
             stopRecord.commandExited(settings, process.exitValue());
+        } else if (awaitsDescendants && process instanceof ReapedProcess reaped && !reaped.haveLeftoversStopped()) {
+            stopRecord.descendantsKilled();
         }
         if (isUnrequested && ExitReason.isBackgrounded(process.exitValue(), report)) {
             LOG.warn(
                     "The command of application {} seems to go into the background: it exited with status 0 and left"
-                            + " processes running, which were killed. Keep it in the foreground, as nginx does with"
+                            + " processes running, which were stopped. Keep it in the foreground, as nginx does with"
                             + " -g \"daemon off;\", or name its systemd service with the key unit.",
                     settings.name());
         } else if (isUnrequested
@@ -215,7 +250,7 @@ public final class Instance {
                     settings.name());
         } else if (report.leftovers() > 0) {
             LOG.info(
-                    "Application {} left {} processes running, which were killed.",
+                    "Application {} left {} processes running, which were stopped.",
                     settings.name(),
                     report.leftovers());
         }
@@ -224,7 +259,7 @@ public final class Instance {
 
     /** Returns whether the main process has exited, while others may remain. */
     boolean hasMainExited() {
-        return cleanup != null;
+        return cleanup != null || awaitsDescendants;
     }
 
     /** Returns a note while a planned stop may still end with a kill. */
@@ -530,6 +565,10 @@ public final class Instance {
 
     /** Stops the instance as failed. A frozen one is only reported. */
     void failUnlessFrozen(String reason) {
+        noticeUnrequestedExit();
+        if (awaitsDescendants) {
+            return; // the exit is the fault, and has its own timeout
+        }
         if (owner.isFrozen()) {
             failsWhileFrozen = true;
             owner.statusPublisher().recordActivity(); // or the watchdog would reset the machine
@@ -553,13 +592,18 @@ public final class Instance {
 
     /** Sends the warning signal, and SIGKILL after the timeout. A repeated call can only shorten the timeout. */
     void stop(long timeoutMillis) {
-        long untilNanos = loop.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeoutMillis);
-        if (isStopping && untilNanos - killNanos >= 0) {
-            return;
-        }
+        noticeUnrequestedExit(); // a second signal makes some servers exit without saving
         if (!isStopping) {
             LOG.debug("Sending the warning signal to {}", settings.name());
             guard.signal(settings.warningSignal(), process);
+        }
+        killAfter(timeoutMillis);
+    }
+
+    private void killAfter(long timeoutMillis) {
+        long untilNanos = loop.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeoutMillis);
+        if (isStopping && untilNanos - killNanos >= 0) {
+            return;
         }
         stopRecord.allow(timeoutMillis, !owner.hasFailed());
         beginStop();

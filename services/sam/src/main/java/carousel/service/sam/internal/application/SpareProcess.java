@@ -2,6 +2,7 @@ package carousel.service.sam.internal.application;
 
 import carousel.api.sam.Application;
 import carousel.service.sam.internal.host.ProcessHost;
+import carousel.service.sam.internal.host.ReapedProcess;
 import carousel.service.sam.internal.singleton.lease.Permit;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -27,7 +28,12 @@ final class SpareProcess {
 
     /** Returns the pid of the waiting spare, or 0. */
     long pid() {
-        return waiting == null ? 0 : waiting.pid();
+        return waiting == null || hasExited(waiting) ? 0 : waiting.pid();
+    }
+
+    /** A subreaper outlives its main process while descendants remain. They are killed like an instance's leftovers. */
+    private static boolean hasExited(Process process) {
+        return !process.isAlive() || (process instanceof ReapedProcess reaped && reaped.hasMainExited());
     }
 
     /** Starts the spare process unless it is running. */
@@ -49,7 +55,7 @@ final class SpareProcess {
         Process process = waiting;
         waiting = null;
         host.beginOutput(settings.name());
-        if (process == null || !process.isAlive()) {
+        if (process == null || hasExited(process)) {
             process = host.start(settings, number, guardId, permit);
         }
         if (settings.hasSpare()) {

@@ -101,7 +101,7 @@ final class Confinement {
             return Means.NONE;
         }
         List<String> command = new ArrayList<>(List.of("env"));
-        command.addAll(reaperCommand());
+        command.addAll(reaperCommand("TERM"));
         command.add("true");
         canReap = PRCTL.containsKey(System.getProperty("os.arch"))
                 && probe(command).succeeded();
@@ -134,11 +134,12 @@ final class Confinement {
         return Programs.run(Program.of(command).discardOutput(), PROBE_TIMEOUT);
     }
 
-    private List<String> reaperCommand() {
+    private List<String> reaperCommand(String stopSignal) {
         return List.of(
                 "perl",
                 reaperScript.toString(),
-                PRCTL.getOrDefault(System.getProperty("os.arch"), 0).toString());
+                PRCTL.getOrDefault(System.getProperty("os.arch"), 0).toString(),
+                stopSignal);
     }
 
     private @Nullable ApplicationCgroups cgroupsInUse() throws IOException {
@@ -158,7 +159,7 @@ final class Confinement {
         ResourceLimits limits = application.limits();
         checkLimit(application, limits.memoryBytes() > 0, "memory_max", cgroup != null && cgroup.has("memory.max"));
         checkLimit(application, limits.tasks() > 0, "tasks_max", cgroup != null && cgroup.has("pids.max"));
-        List<String> prefix = new ArrayList<>(hasReaper() ? reaperCommand() : List.of());
+        List<String> prefix = new ArrayList<>(hasReaper() ? reaperCommand(application.warningSignal()) : List.of());
         prefix.addAll(startCommand(cgroup, List.of()));
         return prefix;
     }

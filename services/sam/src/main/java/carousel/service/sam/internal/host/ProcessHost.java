@@ -35,7 +35,8 @@ public interface ProcessHost {
     /** Marks the position in the application's output file at which the output of its next run begins. */
     void beginOutput(String name);
 
-    /** Examines an instance whose main process has exited. Call it once, before {@link #killLeftovers}. */
+    /** Examines an instance whose main process has exited. Call it before {@link #killLeftovers}, and only once if it
+     * has a subreaper. */
     ExitReport inspect(String name, long guardId, int instance, Process process);
 
     /** Returns whether {@link #killLeftovers} would find a process that has kept the application's environment. */

@@ -70,6 +70,16 @@ public final class ReapedProcess extends Process {
         }
     }
 
+    /** Returns whether the {@link #leftovers} have all exited without a kill. Call it once, after that method. */
+    public boolean haveLeftoversStopped() {
+        try {
+            InputStream reports = reaper.getErrorStream();
+            return reports.available() > 0 && readLine(reports).equals("stopped");
+        } catch (IOException e) {
+            return false;
+        }
+    }
+
     /** Makes the subreaper kill all processes, including those for which it waits during a stop. */
     public void stopWaiting() {
         reaper.toHandle().destroy(); // unlike the method of the process, this leaves its pipes open

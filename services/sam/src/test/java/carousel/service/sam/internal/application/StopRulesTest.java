@@ -327,6 +327,22 @@ class StopRulesTest {
     }
 
     @Test
+    void descendantsWithoutASubreaperAreWarnedWhenTheCommandExits() {
+        machine.hasDescendants = true;
+        configure(db(COMMAND));
+        machine.exitLastInstance(3);
+        machine.loop.advanceMillis(4800);
+        assertEquals(List.of("TERM"), machine.signals);
+        assertEquals(
+                ApplicationStatus.State.STOPPING, supervisor.status().getFirst().state());
+        machine.loop.advanceMillis(400);
+        assertEquals(List.of("TERM", "KILL"), machine.signals);
+        assertEquals(
+                "exited with status 3, and was killed, because it did not stop within 5 s",
+                supervisor.status().getFirst().lastFailure());
+    }
+
+    @Test
     void applicationThatNeedsQuorumHasItsPlannedTimeBeforeAShutdownEndsIt() {
         configure(db(COMMAND + " quorum=yes"));
         supervisor.setQuorumEnding(true);
