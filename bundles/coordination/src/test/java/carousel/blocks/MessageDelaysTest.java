@@ -19,6 +19,7 @@ import java.util.concurrent.Executor;
 import java.util.stream.IntStream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Counts the messages and syncs that an operation needs in sequence. Only these and the timers take simulated time. */
 class MessageDelaysTest {
@@ -111,6 +112,23 @@ class MessageDelaysTest {
                 expect(member.equals(leader) ? 2 : messagesOfFollower, write(member));
             }
             group.advance(1000);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void overlappingWritesDoNotWaitForEachOther(boolean isOnLeader) {
+        Coordinator leader = start(3);
+        Coordinator writer = isOnLeader ? leader : followers.getFirst();
+        List<CompletableFuture<Long>> durations = new ArrayList<>();
+        for (int i = 0; i < 4; i++) {
+            long startMillis = group.clockMillis();
+            durations.add(write(writer).thenApply(_ -> group.clockMillis() - startMillis));
+            group.settle();
+            group.advance(SYNC_MILLIS + 1);
+        }
+        for (CompletableFuture<Long> duration : durations) {
+            assertEquals(2 * MESSAGE_MILLIS + SYNC_MILLIS, await(duration));
         }
     }
 

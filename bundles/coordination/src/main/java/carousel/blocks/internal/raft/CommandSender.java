@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class CommandSender {
     /** Further commands wait and share the next message, so that the cost per command falls as the load rises. */
-    private static final int MAX_BATCHES_IN_FLIGHT = 2;
+    private static final int MAX_BATCHES_IN_FLIGHT = 4;
 
     private static final int RESEND_TICKS = Engine.TICKS_PER_SECOND;
     private static final String SESSION_ENDED =

@@ -20,8 +20,11 @@ final class Route {
     /** The end of a lease on the ring. */
     static final long UNLIMITED_MILLIS = Long.MAX_VALUE;
 
-    /** With datagrams, further commands wait for a commit and share the next append and the next sync. */
-    private static final int MAX_UNCOMMITTED_APPENDS = 2;
+    /**
+     * With datagrams, further commands wait for a commit and share the next append and the next sync. A lower limit
+     * costs overlapping writes a second round trip, and a higher one costs CPU time on a fast network.
+     */
+    private static final int MAX_UNCOMMITTED_APPENDS = 4;
 
     /** On the ring, a leader that answers no request for this long is replaced. */
     private static final int SUSPICION_TICKS = 5 * Engine.TICKS_PER_SECOND;

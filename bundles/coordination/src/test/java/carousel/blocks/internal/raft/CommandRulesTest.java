@@ -223,15 +223,15 @@ class CommandRulesTest {
     }
 
     @Test
-    void thirdMessageWaitsForACommitAndCarriesAllWaitingCommands() {
+    void fifthMessageWaitsForACommitAndCarriesAllWaitingCommands() {
         var _ = submit(1);
         Command first = leader.takeLast(Requests.class).commands().get(0);
-        var unusedLater = List.of(submit(2), submit(3), submit(4));
-        assertEquals(List.of(2L), valuesSentToLeader());
+        var unusedLater = List.of(submit(2), submit(3), submit(4), submit(5), submit(6));
+        assertEquals(List.of(2L, 3L, 4L), valuesSentToLeader());
 
         leader.appendAndCommit(first);
 
-        assertEquals(List.of(3L, 4L), valuesSentToLeader());
+        assertEquals(List.of(5L, 6L), valuesSentToLeader());
     }
 
     @Test
