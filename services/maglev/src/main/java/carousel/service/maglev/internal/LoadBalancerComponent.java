@@ -73,7 +73,7 @@ public final class LoadBalancerComponent implements LoadBalancer, BalancerDryRun
 
     @Override
     public CompletableFuture<ServiceReport> report(ServiceReport.Query query) {
-        return service.reportWithoutTimeout()
+        return service.report()
                 .thenApply(report -> new ReportBuilder(query, service.ownerRequirements()::isOrdinary)
                         .build(installer.condition(), report));
     }

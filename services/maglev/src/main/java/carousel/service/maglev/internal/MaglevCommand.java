@@ -16,6 +16,8 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import org.apache.felix.service.command.Descriptor;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
@@ -53,6 +55,8 @@ public final class MaglevCommand {
             Examples:
               maglev lookup 10.9.1.5:51000 192.0.2.10:80
               maglev drain web/10.77.0.11""";
+
+    private static final long REPORT_TIMEOUT_SECONDS = 5;
 
     private final Installer installer;
     private final MaglevService service;
@@ -96,10 +100,21 @@ public final class MaglevCommand {
         }
     }
 
+    private Report awaitReport() throws InterruptedException, ExecutionException {
+        try {
+            return service.report().get(REPORT_TIMEOUT_SECONDS, TimeUnit.SECONDS);
+        } catch (TimeoutException e) {
+            throw new IllegalStateException(
+                    "The load balancer's state is unknown, because the node did not respond within "
+                            + REPORT_TIMEOUT_SECONDS + " s. Try again, and see \"carousel status\".",
+                    e);
+        }
+    }
+
     private String inspect(String subcommand, List<String> operands, boolean json)
             throws IOException, InterruptedException, ExecutionException {
         NodeCondition condition = installer.condition();
-        Report report = service.report().get();
+        Report report = awaitReport();
         if (condition == null) {
             throw new IllegalStateException(
                     report.problem().isEmpty()

@@ -1,15 +1,22 @@
 package carousel.service.maglev.internal;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import carousel.itest.doubles.FakeNode;
+import carousel.itest.doubles.KeyOnlyConfiguration;
+import carousel.itest.doubles.ManualLoop;
 import carousel.service.maglev.internal.balancer.packet.Packets;
+import carousel.service.maglev.internal.common.control.MaglevService;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -45,6 +52,24 @@ class MaglevCommandTest {
 
     private static ByteBuffer packet(int port) {
         return Packets.tcp("10.9.1.5", port, "192.0.2.10", 80, ACK);
+    }
+
+    @Test
+    void hungNodeIsNotTakenForOneWithoutABalancer() {
+        MaglevService hung = new MaglevService(balancer.installer, Runnable::run);
+        hung.attach(new FakeNode(1, KeyOnlyConfiguration.of(Path.of("corosync.conf"), Map.of()), new ManualLoop()) {
+            @Override
+            public Path stateDirectory() {
+                return directory;
+            }
+        });
+        CompletableFuture<?> status = new LoadBalancerComponent(balancer.installer, hung).status();
+
+        IllegalStateException failure = assertThrows(
+                IllegalStateException.class, () -> new MaglevCommand(balancer.installer, hung).maglev(new String[0]));
+
+        assertTrue(failure.getMessage().contains("did not respond"), failure.getMessage());
+        assertFalse(status.isDone());
     }
 
     @Test

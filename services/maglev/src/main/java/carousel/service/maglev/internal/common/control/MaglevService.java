@@ -44,7 +44,6 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -60,7 +59,6 @@ public final class MaglevService extends AbstractClusterService implements Local
     private static final Logger LOG = LoggerFactory.getLogger("MAGLEV");
     private static final int SERVICE_ID = 33;
     private static final int HASH_KEY_BYTES = 16;
-    private static final long REPORT_TIMEOUT_SECONDS = 5;
 
     private final Installer installer;
     private final Executor disk;
@@ -316,13 +314,11 @@ public final class MaglevService extends AbstractClusterService implements Local
         }
     }
 
-    /** Returns the balancer's status. It is empty if no balancer runs or the event loop does not respond within 5 s. */
+    /**
+     * Returns the balancer's status, which is empty if no balancer runs. The future may complete on the event loop, and
+     * stays pending while that loop hangs.
+     */
     public CompletableFuture<Report> report() {
-        return reportWithoutTimeout().completeOnTimeout(Report.EMPTY, REPORT_TIMEOUT_SECONDS, TimeUnit.SECONDS);
-    }
-
-    /** Returns the status to a caller that has a timeout of its own. The future may complete on the event loop. */
-    public CompletableFuture<Report> reportWithoutTimeout() {
         CompletableFuture<Report> result = new CompletableFuture<>();
         ServiceContext node = context;
         if (node == null || !node.loop().tryExecute(() -> result.complete(current()))) {
