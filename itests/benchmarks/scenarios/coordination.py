@@ -6,6 +6,7 @@ writes  Clients overwrite 1,000 keys with values of 100 bytes. Each client waits
         tokens and heartbeats. A multicast or a UDP_SEGMENT batch counts once.
 reads   The same with each system's read through the leader, which should be linearizable. Without a lease, such a read
         needs a round trip. With a delay, a note below the table names each system that had a faster read.
+        The leader of jgroups-raft runs no readers, because they overflow its queue.
 locks   The time from the release call on one follower until the waiting client on another follower has the lock.
 kill    The longest time between two successful writes of a follower, in the --window after SIGKILL of the leader.
 freeze  The same with SIGSTOP, which leaves the leader as silent as a power loss does. This part is not run by default,
@@ -43,6 +44,7 @@ Needs gcc. The comparison with etcd needs the Debian package etcd-server.
 import argparse
 import enum
 import itertools
+import math
 import os
 import signal
 import statistics
@@ -137,6 +139,12 @@ def syncs_per_second(directory: Path) -> float:
         return count / (time.monotonic() - start)
 
 
+def supports(store: Store, operation: Operation, role: str) -> bool:
+    """The leader of jgroups-raft completes reads faster than it processes the responses that they cause. It then
+    rejects calls, and its backlog slows all later measurements."""
+    return (store.system, operation, role) != (JGROUPS_RAFT, Operation.READ, "leader")
+
+
 def measure_load(store: Store, operation: Operation, role: str, clients: int, seconds: float) -> dict[str, float]:
     member = store.members[store.leader_first()[[*ROLES].index(role)]]
     cpu_before, jvm_before = store.cpu_nanos(), processes.cpu_nanos([member.jvm.pid])
@@ -222,7 +230,8 @@ def warm_up(store: Store, arguments: argparse.Namespace) -> None:
     while time.monotonic() < end:
         cpu_before, compilers_before = store.cpu_nanos(), store.compiler_nanos()
         for operation, (clients, seconds), role in itertools.product(operations, loads, arguments.roles):
-            measure_load(store, operation, role, clients, seconds)
+            if supports(store, operation, role):
+                measure_load(store, operation, role, clients, seconds)
         if "locks" in arguments.parts:
             measure_hand_over(store, 0.2, round_trip_millis=0)
         share = (store.compiler_nanos() - compilers_before).total() / (store.cpu_nanos() - cpu_before)
@@ -267,7 +276,7 @@ class Comparison:
                 for operation, clients, role in loads:
                     row = f"{clients} {'reader' if operation is Operation.READ else 'writer'}{'s' * (clients > 1)}"
                     row += f" on {ROLES[role]}"
-                    for store in ordered:
+                    for store in (store for store in ordered if supports(store, operation, role)):
                         table.add(store.name, row, measure_load(store, operation, role, clients, arguments.seconds))
                     if clients == 1:
                         self._add_floor(table, row, with_sync=operation is Operation.WRITE)
@@ -308,7 +317,7 @@ class Comparison:
         for store in self._stores:
             if store.system == JGROUPS_RAFT:
                 print_note(JGROUPS_RAFT_READS)
-            fastest_millis = min(min(row[store.name]) for row in rows)
+            fastest_millis = min((millis for row in rows for millis in row.get(store.name, ())), default=math.inf)
             if fastest_millis < round_trip_millis:
                 print_note(
                     f"{store.name} returned a read after {number(fastest_millis)} ms, which is less than a round trip."
