@@ -133,6 +133,24 @@ class MessageDelaysTest {
     }
 
     @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void overlappingReadsDoNotWaitForEachOther(boolean isOnLeader) {
+        Coordinator leader = start(3);
+        Coordinator reader = isOnLeader ? leader : followers.getFirst();
+        List<CompletableFuture<Long>> durations = new ArrayList<>();
+        for (int i = 0; i < 4; i++) {
+            long startMillis = group.clockMillis();
+            durations.add(
+                    reader.map("map", Codec.STRING).getAsync("key").thenApply(_ -> group.clockMillis() - startMillis));
+            group.settle();
+            group.advance(MIN_TIMER_MILLIS);
+        }
+        for (CompletableFuture<Long> duration : durations) {
+            assertEquals(2 * MESSAGE_MILLIS, await(duration));
+        }
+    }
+
+    @ParameterizedTest
     @CsvSource({"3, 0, 2", "3, 10, 2", "5, 0, 3", "5, 10, 3"})
     void handOverBetweenFollowersIsAsFastAsAWrite(int voters, int writesOfHolder, int messages) {
         start(voters);

@@ -4,7 +4,9 @@ import carousel.api.cpg.GroupMember;
 import carousel.blocks.internal.raft.log.VoterConfiguration;
 import carousel.blocks.internal.raft.message.RaftMessage.Read;
 import carousel.blocks.internal.raft.message.RaftMessage.ReadReply;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -43,6 +45,10 @@ final class ReadBarriers {
             this.barriers = barriers;
         }
 
+        boolean isConfirmed() {
+            return isComplete(Long.MAX_VALUE);
+        }
+
         boolean isComplete(long commitIndex) {
             ReadReply reply = fromLeader;
             return reply != null
@@ -57,7 +63,10 @@ final class ReadBarriers {
     private final Map<GroupMember, Read> unanswered = new LinkedHashMap<>();
 
     private List<Barrier> waiting = new ArrayList<>();
-    private @Nullable Round round;
+
+    /** The running queries, oldest first. They complete in this order. */
+    private final Deque<Round> rounds = new ArrayDeque<>();
+
     private long lastNumber;
 
     ReadBarriers(Consensus consensus) {
@@ -69,27 +78,27 @@ final class ReadBarriers {
         waiting.add(new Barrier(isObsolete, action));
     }
 
-    /** Abandons the running query. Its barriers join the next one. */
+    /** Abandons the running queries. Their barriers join the next one. */
     void restart() {
-        if (round != null) {
-            waiting.addAll(0, round.barriers);
-            round = null;
+        while (!rounds.isEmpty()) {
+            waiting.addAll(0, rounds.removeLast().barriers);
         }
     }
 
-    /** Repeats an unconfirmed query if other voters must now confirm it. */
+    /** Repeats the queries if other voters must now confirm one of them. */
     void review(Roles roles) {
-        if (round != null && !round.isComplete(Long.MAX_VALUE) && !round.witnesses.equals(roles.witnesses())) {
+        if (rounds.stream().anyMatch(round -> !round.isConfirmed() && !round.witnesses.equals(roles.witnesses()))) {
             restart();
         }
     }
 
-    /** Repeats the query for a voter that may have ignored it, because it was not in this term yet. */
+    /** Repeats the last query for a voter that may have ignored it, because it was not in this term yet. */
     void reported(RaftPeers.Peer peer) {
+        Round round = rounds.peekLast();
         if (round != null
                 && round.witnesses.contains(peer.address())
                 && !round.confirmations.contains(peer.identity())
-                && !round.isComplete(Long.MAX_VALUE)) {
+                && !round.isConfirmed()) {
             consensus.send(peer.address(), round.read);
         }
     }
@@ -98,20 +107,29 @@ final class ReadBarriers {
         unanswered.put(reader, read);
     }
 
-    /** Handles a reply from the current term. */
+    /**
+     * Handles a reply from the current term. It also counts for the earlier queries, because it was sent after they had
+     * begun. A member answers only the latest query that it has received.
+     */
     void replied(ReadReply reply) {
-        if (round != null && round.read.equals(reply.read())) {
+        boolean isCovered = false;
+        for (Round round : rounds.reversed()) {
+            isCovered |= round.read.equals(reply.read());
+            if (!isCovered) {
+                continue;
+            }
             round.confirmations.add(reply.identity());
-            if (reply.configuration().isNone()) {
-                return;
+            // A later index from the leader would only delay the query.
+            if (reply.configuration().isNone() || round.fromLeader != null) {
+                continue;
             }
             // Z-20: a leader has every committed entry. A member passes a barrier before it becomes available, so one
             // that is ahead of a reverted leader never serves its own state.
             if (reply.lastIndex() < round.commitIndexAtStart) {
                 consensus.diverged("the leader's log ends before index " + round.commitIndexAtStart);
-            } else {
-                round.fromLeader = reply;
+                return;
             }
+            round.fromLeader = reply;
         }
     }
 
@@ -130,10 +148,8 @@ final class ReadBarriers {
             }
             unanswered.clear();
         }
-        Round running = round;
-        if (running != null && running.isComplete(consensus.commitIndex())) {
-            round = null;
-            for (Barrier barrier : running.barriers) {
+        while (!rounds.isEmpty() && rounds.element().isComplete(consensus.commitIndex())) {
+            for (Barrier barrier : rounds.remove().barriers) {
                 if (!barrier.isObsolete().getAsBoolean()) {
                     barrier.action().run();
                 }
@@ -141,10 +157,10 @@ final class ReadBarriers {
         }
         // A barrier never joins a running query. Its replies may predate the call, and with it a commit that the
         // caller has already observed.
-        if (round == null && roles.hasLeader() && !waiting.isEmpty()) {
+        if (!waiting.isEmpty() && roles.hasLeader() && consensus.route().mayQuery(rounds.size())) {
             Read read = new Read(consensus.process(), ++lastNumber);
             List<GroupMember> witnesses = roles.witnesses();
-            round = new Round(read, waiting, witnesses, consensus.commitIndex());
+            rounds.add(new Round(read, waiting, witnesses, consensus.commitIndex()));
             waiting = new ArrayList<>();
             consensus.send(witnesses, read);
         }
@@ -155,16 +171,17 @@ final class ReadBarriers {
     }
 
     boolean isWaiting() {
-        return round != null;
+        return !rounds.isEmpty();
     }
 
-    /** Counts a tick. Returns whether the query has stalled and is repeated. */
+    /** Counts a tick. Returns whether the oldest query has stalled. */
     boolean tick() {
+        Round round = rounds.peek();
         if (round == null || ++round.ticks < RETRY_TICKS) {
             return false;
         }
         // A confirmed query only waits for this member to catch up. Repeating it would move its target.
-        if (round.isComplete(Long.MAX_VALUE)) {
+        if (round.isConfirmed()) {
             round.ticks = 0;
         } else {
             restart();

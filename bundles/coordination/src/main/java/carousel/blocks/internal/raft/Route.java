@@ -26,6 +26,9 @@ final class Route {
      */
     private static final int MAX_UNCOMMITTED_APPENDS = 4;
 
+    /** With datagrams, further reads wait and share the next query. */
+    private static final int MAX_RUNNING_QUERIES = 4;
+
     /** On the ring, a leader that answers no request for this long is replaced. */
     private static final int SUSPICION_TICKS = 5 * Engine.TICKS_PER_SECOND;
 
@@ -102,6 +105,11 @@ final class Route {
 
     boolean mayAppendCommands(int uncommittedAppends) {
         return isRing || uncommittedAppends < MAX_UNCOMMITTED_APPENDS;
+    }
+
+    /** Returns whether another read query may begin. On the ring, every member receives each query and all replies. */
+    boolean mayQuery(int runningQueries) {
+        return runningQueries < (isRing ? 1 : MAX_RUNNING_QUERIES);
     }
 
     int batchesInFlight(int uncommittedBatches) {

@@ -123,6 +123,54 @@ class ReadRulesTest {
     }
 
     @Test
+    void Z14_replyCountsForEarlierQueriesButNotForLaterOnes() {
+        CompletableFuture<Void> second = member.call(Replica::readBarrier);
+        Read secondQuery = leader.takeLast(Read.class);
+        CompletableFuture<Void> third = member.call(Replica::readBarrier);
+
+        answer(secondQuery, 2, 3);
+
+        assertEquals(List.of("done", "done", "pending"), List.of(outcome(barrier), outcome(second), outcome(third)));
+    }
+
+    @Test
+    void Z14_replyToALaterQueryDoesNotRaiseTheIndexOfAnEarlierOne() {
+        answer(read, 2);
+        CompletableFuture<Void> later = member.call(Replica::readBarrier);
+        leader.last = new LogPosition(1, 3);
+
+        answer(leader.takeLast(Read.class), 2, 3);
+
+        assertEquals(List.of("done", "pending"), List.of(outcome(barrier), outcome(later)));
+    }
+
+    @Test
+    void fifthQueryWaitsAndServesAllWaitingReads() {
+        List<CompletableFuture<Void>> later = IntStream.range(0, 5)
+                .mapToObj(_ -> member.call(Replica::readBarrier))
+                .toList();
+        assertEquals(read.number() + 3, leader.takeLast(Read.class).number());
+
+        answer(read, 2, 3);
+        Read fifth = leader.takeLast(Read.class);
+        answer(fifth, 2, 3);
+
+        assertEquals(read.number() + 4, fifth.number());
+        later.forEach(each -> assertEquals("done", outcome(each)));
+    }
+
+    @Test
+    void Z14_allRunningQueriesContinueWithTheNextLeader() {
+        CompletableFuture<Void> later = member.call(Replica::readBarrier);
+
+        member.peer(3).lead(2);
+        member.peer(4).inTerm(2);
+        answer(member.peer(3).takeLast(Read.class), 3, 4);
+
+        assertEquals(List.of("done", "done"), List.of(outcome(barrier), outcome(later)));
+    }
+
+    @Test
     void Z14_readContinuesWithTheNextLeader() {
         member.peer(3).lead(2);
         member.peer(4).inTerm(2);
