@@ -68,7 +68,7 @@ class MaglevCommandTest {
         IllegalStateException failure = assertThrows(
                 IllegalStateException.class, () -> new MaglevCommand(balancer.installer, hung).maglev(new String[0]));
 
-        assertTrue(failure.getMessage().contains("did not respond"), failure.getMessage());
+        assertTrue(failure.toString().contains("did not respond"), failure.toString());
         assertFalse(status.isDone());
     }
 
