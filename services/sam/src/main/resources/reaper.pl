@@ -7,7 +7,8 @@
 #   reaper.pl NUMBER SIGNAL COMMAND...     NUMBER is that of the system call prctl
 # Standard error gets these lines for the supervisor:
 #   1. the pid of the main process
-#   2. the number of processes that it has left: at its exit, or at the end of an announced stop
+#   2. the number of processes that it has left: at its exit, or at the end of an announced stop. It begins with "+" if
+#      the main process has exited by itself, and this process now waits for the others.
 #   3. "stopped", if those processes have all exited without a kill
 # The script uses no module, so that it starts quickly and needs only the interpreter.
 my $PR_SET_CHILD_SUBREAPER = 36;
@@ -117,12 +118,13 @@ sub await_descendants {
 }
 
 sub report_leftovers {
-    syswrite STDERR, (has_children() ? scalar(children()) || 1 : 0) . "\n";
+    my ($prefix) = @_;
+    syswrite STDERR, $prefix . (has_children() ? scalar(children()) || 1 : 0) . "\n";
 }
 
 my $is_unannounced = !$is_stopping && !$is_terminated && has_children();
 if ($is_unannounced) {
-    report_leftovers(); # starts the supervisor's timeout
+    report_leftovers('+'); # starts the supervisor's timeout
     $is_interrupted = $stop_signal =~ /^(INT|QUIT)$/;
     signal_group($stop_signal, $main_group);
 }
@@ -132,7 +134,7 @@ $status = $KILLED_STATUS if $is_stopping && $is_kill;
 # Perl resets handlers while it exits, so a late SIGTERM from the guard would replace the status with its own.
 $SIG{TERM} = 'IGNORE';
 
-report_leftovers() if !$is_unannounced;
+report_leftovers('') if !$is_unannounced;
 syswrite STDERR, "stopped\n" if !$is_kill;
 my $delay = 0.001;
 while (has_children()) {

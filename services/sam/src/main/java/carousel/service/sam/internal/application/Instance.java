@@ -161,7 +161,7 @@ public final class Instance {
 
     /** Begins the timeout if the main process has exited by itself. The subreaper has already sent the signals. */
     private void noticeUnrequestedExit() {
-        if (!isStopping && hasOnlyDescendants()) {
+        if (!isStopping && process instanceof ReapedProcess reaped && reaped.isStoppingLeftovers()) {
             awaitDescendants();
         }
     }

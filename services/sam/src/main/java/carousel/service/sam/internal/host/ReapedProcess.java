@@ -61,6 +61,25 @@ public final class ReapedProcess extends Process {
         }
     }
 
+    /**
+     * Returns whether the main process has exited by itself, and the subreaper waits for the other processes. That is
+     * not so after a stop that the guard began, even if the supervisor has not learned of it yet.
+     */
+    public boolean isStoppingLeftovers() {
+        if (!isAlive() || !hasMainExited()) {
+            return false;
+        }
+        InputStream reports = reaper.getErrorStream();
+        try {
+            reports.mark(1);
+            int first = reports.read();
+            reports.reset();
+            return first == '+';
+        } catch (IOException e) {
+            return false;
+        }
+    }
+
     /** Returns the number of processes that the main process has left, or 0 if that is unknown. Call it once. */
     int leftovers() {
         try {
