@@ -235,6 +235,58 @@ class FloatingAddressIT {
     }
 
     @Test
+    @Order(1)
+    void ownerRestoresLocalRoutes() throws Exception {
+        givePlainAddressesToServer1();
+        for (String address : PLAIN) {
+            server1("ip route delete local " + address + " table local dev eth0");
+        }
+        for (String address : PLAIN) {
+            Await.untilAsserted(
+                    address + " has a local route",
+                    () -> assertTrue(server1("ip route get " + address).startsWith("local ")));
+            awaitServedBy(address, 1);
+        }
+    }
+
+    /** The subnets are additional ones, because the ring needs the route of the first. */
+    @Test
+    @Order(1)
+    void addressLeavesOwnerWithoutRouteToItsSubnet() throws Exception {
+        List<String> hosts = List.of("server1", "server2", "client");
+        for (int i = 1; i <= hosts.size(); i++) {
+            MaglevLab.run(
+                    hosts.get(i - 1),
+                    "sh",
+                    "-ec",
+                    "ip address add 198.20.0." + i + "/24 dev eth0; ip address add 2001:db8:2::" + i
+                            + "/64 dev eth0 nodad; ip address add 198.21.0." + i + "/24 dev eth0 noprefixroute"
+                            + "; ip address add 198.22.0." + i + "/24 dev eth0");
+        }
+        // Two healthy subnets: one has no route on purpose, and one has a route only for the floating address.
+        server1("ip route delete 198.22.0.0/24 && ip route add 198.22.0.0/24 dev eth0 table 100"
+                + " && ip rule add from 198.22.0.20 table 100");
+        set("floating.routed.priority.1", "200");
+        set("floating.routed.preempt", "yes");
+        set("floating.routed.addr", "198.20.0.20 2001:db8:2::20 198.21.0.20 198.22.0.20");
+        awaitServedBy("198.22.0.20", 1);
+
+        server1("ip route delete 198.20.0.0/24 && ip route delete 2001:db8:2::/64");
+        for (String address : List.of("198.20.0.20", "2001:db8:2::20")) {
+            awaitStatus(1, address + ": This host has lost its route to the subnet on eth0");
+            awaitServedBy(address, 2);
+        }
+        assertFalse(lab.node(1).shell("carousel:maglev").matches("(?s).*198.2[12].0.20: This host has lost.*"));
+
+        server1("ip route add 198.20.0.0/24 dev eth0 && ip route add 2001:db8:2::/64 dev eth0");
+        awaitServedBy("198.20.0.20", 1);
+        lab.node(1).shell("carousel:cmapctl -D maglev.floating.routed.");
+        for (String host : hosts) {
+            MaglevLab.run(host, "sh", "-ec", "ip address flush to 198.20.0.0/14; ip address flush to 2001:db8:2::/64");
+        }
+    }
+
+    @Test
     @Order(2)
     void reportsBadAddressesAndServesTheOthers() throws Exception {
         MaglevLab.run("client", "ip", "address", "add", "192.0.2.30/32", "dev", "eth0");

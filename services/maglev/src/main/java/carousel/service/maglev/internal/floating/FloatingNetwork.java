@@ -325,6 +325,34 @@ public final class FloatingNetwork implements AutoCloseable {
                         other -> other.link() == lease.link() && other.address().equals(lease.address()));
     }
 
+    /** Returns whether the interface has a lease, but the kernel has lost the local route for its address. */
+    public boolean lacksLocalRoute(Lease lease) throws IOException {
+        return leases.contains(lease)
+                && usesDefaultTables(lease.link())
+                && !new Routes(netlink).hasLocalRoute(lease.address(), lease.link());
+    }
+
+    /**
+     * Returns whether the kernel has lost its route to the subnet of {@code source}, an address of the interface, and no
+     * other route replaces it. A subnet with {@code noprefixroute} may lack a route on purpose.
+     */
+    public boolean lacksSubnetRoute(InetAddress source, int link) throws IOException {
+        int prefixLength = host.addresses().stream()
+                .filter(own -> own.link() == link && own.addsSubnetRoute() && own.isOnLink(source))
+                .mapToInt(Address::prefixLength)
+                .min()
+                .orElse(Routes.bits(source));
+        return !LinkLocalIds.isPerInterface(source)
+                && usesDefaultTables(link)
+                && new Routes(netlink).isSubnetUnreachable(source, prefixLength);
+    }
+
+    /** A VRF device has its own routing table, and no ARP. {@link #place} rejects the ports of a VRF. */
+    private boolean usesDefaultTables(int index) {
+        Link link = host.link(index);
+        return link != null && link.usesArp();
+    }
+
     /**
      * Sets {@code promote_secondaries} for a lease with an IPv4 subnet. An address that is later added to that subnet
      * becomes a secondary of the lease, and the kernel would otherwise delete it together with the lease.

@@ -59,6 +59,12 @@ final class FloatingPass {
     /** The longest {@link Rest}. It exceeds the interval of the reconcile loop, whose passes end a rest anyway. */
     private static final long MAX_REST_NANOS = TimeUnit.SECONDS.toNanos(6);
 
+    /**
+     * The shortest time between two checks of an address's routes, and before the first, because the kernel adds the
+     * local route of an IPv6 address asynchronously. Route events would flood the node on a BGP router.
+     */
+    private static final long ROUTE_CHECK_NANOS = TimeUnit.SECONDS.toNanos(3);
+
     /** What the passes remember about one address. */
     private static final class Slot {
         /** Where this node serves the address; null if it does not. */
@@ -67,6 +73,9 @@ final class FloatingPass {
 
         long leaseNanos;
         String leaseError = "";
+        long routesCheckedNanos;
+        boolean lacksLocalRoute;
+        boolean lacksSubnetRoute;
     }
 
     /** An address whose interface works. */
@@ -128,7 +137,7 @@ final class FloatingPass {
     private final Set<Long> ownMacs;
     private final Set<InetAddress> seen = new HashSet<>();
     private final Set<InetAddress> served = new HashSet<>();
-    private final Set<InetAddress> unchecked = new HashSet<>();
+    private final Set<InetAddress> doubtful = new HashSet<>();
     private final Map<Lease, FloatingSettings> leases = new HashMap<>();
     private final Map<InetAddress, String> obstacles = new HashMap<>();
     private final Map<String, Standing> standings = new HashMap<>();
@@ -174,7 +183,7 @@ final class FloatingPass {
         }
         verdict.warnings().forEach(warning -> problems.add(new Problem("floating " + name, warning)));
         if (verdict.isUnchecked()) {
-            unchecked.addAll(floating.rankedIds());
+            doubtful.addAll(floating.rankedIds());
         }
         List<Site> sites = new ArrayList<>();
         List<Candidate> candidates = new ArrayList<>();
@@ -291,7 +300,44 @@ final class FloatingPass {
         }
         boolean isMissing =
                 isLeased(address) && !network.hasAddress(network.leaseFor(ip, address.prefixLength(), site.place()));
+        if (!address.isBalanced()) {
+            checkRoutes(floating, site, !isMissing);
+        }
         return new Candidate(watch, condition, isMissing);
+    }
+
+    /**
+     * Checks the routes of a plain address, whose loss the probes cannot detect. The route to the subnet belongs to the
+     * host, so the node does not restore it, but becomes the last resort for the section.
+     */
+    private void checkRoutes(FloatingSettings floating, Site site, boolean hasAddress) {
+        Slot slot = memory.slots.get(site.address().id());
+        if (slot == null) {
+            return;
+        }
+        InetAddress ip = site.address().address();
+        Place place = site.place();
+        if (nowNanos - slot.routesCheckedNanos >= ROUTE_CHECK_NANOS) {
+            slot.routesCheckedNanos = nowNanos;
+            attempt(() -> {
+                if (hasAddress) {
+                    Lease lease = network.leaseFor(ip, site.address().prefixLength(), place);
+                    slot.lacksLocalRoute = network.lacksLocalRoute(lease);
+                    slot.lacksSubnetRoute = !slot.lacksLocalRoute && network.lacksSubnetRoute(ip, place.index());
+                } else if (slot.lacksSubnetRoute) {
+                    // A routing rule may select the floating address, so another source can only end the report.
+                    Optional<InetAddress> own = place.ownAddress();
+                    slot.lacksSubnetRoute = own.isPresent() && network.lacksSubnetRoute(own.get(), place.index());
+                }
+            });
+        }
+        if (slot.lacksSubnetRoute) {
+            doubtful.addAll(floating.rankedIds());
+            block(
+                    site.address(),
+                    "This host has lost its route to the subnet on " + place.name() + ", so it cannot respond to"
+                            + " clients there. Restore the route, or restart the interface.");
+        }
     }
 
     /** Serves an address if that was decided, and reports its other holders. Returns false if the kernel rejects it. */
@@ -431,12 +477,21 @@ final class FloatingPass {
 
     /** Puts a plain address on its interface, or renews it. */
     private void lease(Lease lease, Place place, Slot slot, Lifetime lifetime) throws IOException {
-        boolean isMisplaced = network.precedesHostAddresses(lease);
-        if (isMisplaced || memory.leases.isDue(lease, lifetime, nowNanos)) {
+        if (slot.lacksLocalRoute) {
+            LOG.warn(
+                    "Another program has deleted the local route of the floating address {}. Adding the address again.",
+                    AddressText.of(lease.address()));
+        }
+        boolean mustRecreate = slot.lacksLocalRoute || network.precedesHostAddresses(lease);
+        slot.lacksLocalRoute = false;
+        if (mustRecreate || !network.hasAddress(lease)) {
+            slot.routesCheckedNanos = nowNanos;
+        }
+        if (mustRecreate || memory.leases.isDue(lease, lifetime, nowNanos)) {
             slot.leaseNanos = nowNanos;
             try {
-                if (isMisplaced) {
-                    network.end(lease); // the kernel appends a new address
+                if (mustRecreate) {
+                    network.end(lease); // the kernel appends a new address, and adds its routes
                 }
                 network.renew(lease, lifetime.seconds());
                 memory.leases.renewed(lease, lifetime, nowNanos);
@@ -453,6 +508,7 @@ final class FloatingPass {
         memory.slots.forEach((id, slot) -> {
             if (slot.served != null && !served.contains(id)) {
                 slot.served = null;
+                slot.lacksLocalRoute = false;
                 LOG.info("Released the floating address {}.", AddressText.of(LinkLocalIds.addressOf(id)));
             }
         });
@@ -525,7 +581,7 @@ final class FloatingPass {
     }
 
     Ability ability() {
-        Set<InetAddress> lastResort = Stream.concat(seen.stream().filter(readiness::isLastResort), unchecked.stream())
+        Set<InetAddress> lastResort = Stream.concat(seen.stream().filter(readiness::isLastResort), doubtful.stream())
                 .collect(Collectors.toUnmodifiableSet());
         return new Ability(
                 Map.copyOf(fitness),

@@ -21,6 +21,7 @@ public record HostNetwork(List<Link> links, List<Address> addresses) {
     private static final int LINK_MAC = 1;
     private static final int LINK_NAME = 3;
     private static final int LINK_MASTER = 10;
+    private static final int NO_ARP = 0x80;
     private static final int LOWER_UP = 0x10000;
     private static final int ETHERNET = 1;
 
@@ -33,6 +34,7 @@ public record HostNetwork(List<Link> links, List<Address> addresses) {
     public static final int ADDRESS_LIFETIMES = 6;
     public static final int ADDRESS_FLAGS = 8;
     public static final int NO_DAD = 0x02;
+    private static final int NO_PREFIX_ROUTE = 0x200;
     private static final int ADDRESS_PEER = 1;
 
     /** The index of the interface {@code lo} in every network namespace. */
@@ -49,13 +51,21 @@ public record HostNetwork(List<Link> links, List<Address> addresses) {
             return (flags & UP) != 0;
         }
 
+        public boolean usesArp() {
+            return (flags & NO_ARP) == 0;
+        }
+
         public boolean hasCarrier() {
             return isUp() && (flags & LOWER_UP) != 0;
         }
     }
 
-    /** An address of the interface with the index {@code link}. */
-    public record Address(InetAddress address, int prefixLength, int link, int metric) {
+    /**
+     * An address of the interface with the index {@code link}.
+     *
+     * @param addsSubnetRoute whether the kernel has added a route to the subnet together with the address
+     */
+    public record Address(InetAddress address, int prefixLength, int link, int metric, boolean addsSubnetRoute) {
         /** Returns whether another address is in this one's subnet. */
         public boolean isOnLink(InetAddress other) {
             byte[] own = address.getAddress();
@@ -86,7 +96,9 @@ public record HostNetwork(List<Link> links, List<Address> addresses) {
                         address,
                         entry.byteAt(ADDRESS_PREFIX),
                         entry.intAt(ADDRESS_INDEX),
-                        entry.number(ADDRESS_METRIC)));
+                        entry.number(ADDRESS_METRIC),
+                        (entry.number(ADDRESS_FLAGS) & NO_PREFIX_ROUTE) == 0
+                                && address.equals(NetlinkMessage.address(entry.attribute(ADDRESS_PEER)))));
             }
         }
         return new HostNetwork(links, addresses);

@@ -14,6 +14,7 @@ public final class LibC {
     public static final int EAGAIN = 11;
     public static final int EBUSY = 16;
     public static final int EADDRNOTAVAIL = 99;
+    public static final int ENETUNREACH = 101;
 
     private static boolean loaded;
 

@@ -19,11 +19,13 @@ public record Routes(Netlink netlink) {
 
     // struct rtmsg and its attributes
     private static final int PREFIX_LENGTH = 1;
+    private static final int SOURCE_LENGTH = 2;
     private static final int PROTOCOL = 5;
     private static final int SCOPE = 6;
     private static final int TYPE = 7;
     private static final int FLAGS = 8;
     private static final int DESTINATION = 1;
+    private static final int SOURCE = 2;
     private static final int INTERFACE = 4;
     private static final int GATEWAY = 5;
     private static final int METRIC = 6;
@@ -34,7 +36,9 @@ public record Routes(Netlink netlink) {
     private static final int METRICS_MTU = 2;
     private static final int NEXT_HOP_BYTES = 8;
 
+    private static final int LOCAL_TABLE = 255;
     private static final int TYPE_UNICAST = 1;
+    private static final int TYPE_LOCAL = 2;
     private static final int TYPE_BLACKHOLE = 6;
     private static final int SCOPE_LINK = 253;
     private static final int MATCHING_ROUTE = 0x2000;
@@ -84,6 +88,51 @@ public record Routes(Netlink netlink) {
         ByteBuffer metrics = route.attribute(METRICS);
         ByteBuffer mtu = metrics == null ? null : NetlinkMessage.attribute(metrics, 0, METRICS_MTU);
         return new Lookup(hops, mtu == null ? 0 : mtu.getInt(0));
+    }
+
+    /** Returns whether the kernel has the route that delivers the packets for an address of an interface locally. */
+    public boolean hasLocalRoute(InetAddress address, int link) throws IOException {
+        try {
+            if (netlink.get(to(address).with(INTERFACE, link)).byteAt(TYPE) == TYPE_LOCAL) {
+                return true;
+            }
+        } catch (Netlink.RejectedException e) {
+            // The table decides.
+        }
+        // A routing rule can hide the route from the query.
+        return netlink.dump(new NetlinkMessage(Kind.ROUTE, Netlink.family(address)).with(TABLE, LOCAL_TABLE)).stream()
+                .anyMatch(route -> route.byteAt(TYPE) == TYPE_LOCAL
+                        && route.number(INTERFACE) == link
+                        && address.equals(NetlinkMessage.address(route.attribute(DESTINATION))));
+    }
+
+    /**
+     * Returns whether packets from {@code source}, an address of this host, have no route to the other hosts of its
+     * subnet. Any route counts, also a default route. It queries one address for each host bit until it finds a route,
+     * because a single address could be local or a broadcast address.
+     */
+    public boolean isSubnetUnreachable(InetAddress source, int prefixLength) throws IOException {
+        boolean isUnreachable = false;
+        for (int bit = prefixLength; bit < bits(source); bit++) {
+            byte[] neighbour = source.getAddress();
+            neighbour[bit / Byte.SIZE] ^= (byte) (0x80 >> (bit % Byte.SIZE));
+            NetlinkMessage query = new NetlinkMessage(Kind.ROUTE, Netlink.family(source))
+                    .setByte(PREFIX_LENGTH, bits(source))
+                    .setByte(SOURCE_LENGTH, bits(source))
+                    .with(DESTINATION, neighbour)
+                    .with(SOURCE, source.getAddress());
+            try {
+                if (netlink.get(query).byteAt(TYPE) == TYPE_UNICAST) {
+                    return false;
+                }
+            } catch (Netlink.RejectedException e) {
+                if (e.errno != LibC.ENETUNREACH) {
+                    return false; // an administrator's route of the type unreachable, prohibit or blackhole
+                }
+                isUnreachable = true;
+            }
+        }
+        return isUnreachable;
     }
 
     /** Creates a hop. {@code via} is a gateway of the other address family, preceded by that family. */
