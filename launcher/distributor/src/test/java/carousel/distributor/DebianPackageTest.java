@@ -216,7 +216,10 @@ class DebianPackageTest {
         Map<String, String> satellite = read(pack("satellite"));
         String control = satellite.getOrDefault("control/control", "");
         assertTrue(control.startsWith("644 Package: carousel-satellite\nVersion: 1.2.0~SNAPSHOT\n"), control);
-        assertTrue(control.contains("\nConflicts: carousel\nReplaces: carousel\nDescription: satellite"), control);
+        assertTrue(control.contains("\nConflicts: carousel\nReplaces: carousel\n"), control);
+        assertTrue(control.contains("\nRecommends: iproute2\nDescription: satellite"), control);
+        assertTrue(
+                read(pack("full")).getOrDefault("control/control", "").contains("\nRecommends: iproute2, nftables\n"));
         assertTrue(satellite.containsKey("data/usr/lib/systemd/system/corosync.service.d/carousel.conf"));
         assertTrue(
                 read(pack("full")).getOrDefault("control/control", "").contains("\nConflicts: carousel-satellite\n"));
