@@ -3,7 +3,6 @@
 import json
 import re
 import secrets
-import shlex
 import shutil
 from functools import partial
 from pathlib import Path
@@ -100,7 +99,7 @@ class Shop:
             control=CONTROL, health=self._plant("the password of a health check"), environment=self._plant(ENVIRONMENT)
         )
         self._apply(self._configuration().replace("totem {", TOTEM) + application)
-        self.hosts.run(SECOND, shlex.join(["bash", "-c", self._query("cluster token", "command")]))
+        self.hosts.run(SECOND, self._query("cluster token", "command"))
 
     def _write_settings(self, mode: str) -> None:
         key = self._plant("the administration key", secrets.token_hex(128))

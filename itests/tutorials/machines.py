@@ -19,8 +19,7 @@ from traffic import Traffic
 
 ADDRESSES = {"node1": "192.0.2.1", "node2": "192.0.2.2", "node3": "192.0.2.3"}
 SERVICE_ADDRESS = "192.0.2.100"
-# The previous release prints the token as an argument.
-JOIN_TOKEN = re.compile(r"carousel cluster join \S+ (?:- <<< )?(CRSL\S+)")
+JOIN_TOKEN = re.compile(r"carousel cluster join \S+ (CRSL\S+)")
 
 # The machines have the packages of this host and no network, so apt must not know Debian's archive, and host names are
 # not looked up in DNS. The firewall is on, which shows that the page names all ports.

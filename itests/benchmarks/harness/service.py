@@ -48,7 +48,7 @@ def prepare(cluster: Cluster, sections: str) -> None:
         commands = re.findall(r"carousel (cluster adopt .*)", carousel(cluster, 1, "cluster", "token"))
         if not commands:
             raise Failure('"carousel cluster token" printed no command')
-        carousel(cluster, node, *commands[0].replace(" - <<<", "").split())
+        carousel(cluster, node, *commands[0].split())
     carousel(cluster, 1, "cluster", "status", "--wait")
     cluster.stop()
 

@@ -45,7 +45,7 @@ train_management() {
         sleep 0.5
     done
     on_node "$work/state" -e "cluster adopt --port $TRAINING_PORT" >> "$work/out" || return
-    token=$(on_node "$work/state" -e 'cluster token' | sed -n 's/.*carousel cluster adopt \(.*\) - <<</\1/p' | head -n 1)
+    token=$(on_node "$work/state" -e 'cluster token' | sed -n 's/.*carousel cluster adopt //p' | head -n 1)
     [ -n "$token" ] && on_node "$work/peer/state" -e "cluster adopt $token" >> "$work/out" &&
         on_node "$work/state" -e 'bundle:stop carousel.cluster; bundle:start carousel.cluster; cluster status --wait' >> "$work/out"
 }

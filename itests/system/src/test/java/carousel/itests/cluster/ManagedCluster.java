@@ -67,12 +67,12 @@ final class ManagedCluster {
         return ProgramRun.of(directory, command);
     }
 
-    /** Returns the arguments of the join or adopt commands that an output shows, with the token as an argument. */
+    /** Returns the arguments of the join or adopt commands that an output shows. */
     static List<String> printedCommands(String output) {
-        return Pattern.compile("carousel cluster (\\w+ \\S+) - <<< (CRSL1-\\S+)")
+        return Pattern.compile("carousel cluster (\\w+ \\S+ CRSL1-\\S+)")
                 .matcher(output)
                 .results()
-                .map(match -> match.group(1) + " " + match.group(2))
+                .map(match -> match.group(1))
                 .toList();
     }
 

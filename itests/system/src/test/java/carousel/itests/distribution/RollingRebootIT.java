@@ -151,7 +151,7 @@ class RollingRebootIT {
     }
 
     private void createCluster() throws Exception {
-        Matcher join = Pattern.compile("carousel cluster join (\\S+) - <<< (CRSL\\S+)")
+        Matcher join = Pattern.compile("carousel cluster join (\\S+) (CRSL\\S+)")
                 .matcher(cluster("node1", "init", "--cluster-name", "demo"));
         for (String node : NODES.subList(1, NODES.size())) {
             assertTrue(join.find());

@@ -258,10 +258,10 @@ class ManagedUpgradeIT {
         command.addAll(List.of("-c", configurationForNode(id), "--name", "node" + id, "--address", "127.0.0." + id));
         String output = run(command);
         if (id == 1) {
-            joinCommands = Pattern.compile("(join \\S+)(?: - <<<)? (CRSL1-\\S+)")
+            joinCommands = Pattern.compile("join \\S+ CRSL1-\\S+")
                     .matcher(output)
                     .results()
-                    .map(match -> match.group(1) + " " + match.group(2))
+                    .map(match -> match.group())
                     .toList();
             // Real-time scheduling would starve concurrent tests, and a loaded machine needs a longer token timeout.
             Files.writeString(file, Files.readString(file).replace("totem {", """

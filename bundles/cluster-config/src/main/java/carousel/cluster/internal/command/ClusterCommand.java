@@ -7,12 +7,10 @@ import carousel.cluster.internal.net.JoinToken;
 import carousel.cluster.internal.status.StatusCommand;
 import carousel.cluster.internal.store.ClusterException;
 import carousel.cluster.internal.store.Revision;
-import carousel.text.command.Caller;
 import carousel.text.command.CommandFailure;
 import carousel.text.command.CommandLine;
 import carousel.text.command.ToolOutput;
 import carousel.text.json.Json;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -84,7 +82,7 @@ public final class ClusterCommand {
                 case "standby", "unstandby", "move", "disable", "enable", "freeze", "unfreeze" ->
                     output.accept(maintenance.run(line));
                 case "token" -> token(line, output);
-                case "adopt" -> adopt(line, context.caller(), output);
+                case "adopt" -> adopt(line, context.caller().user(), output);
                 case "history" -> new HistoryCommands(context).history();
                 case "diff" -> new HistoryCommands(context).diff();
                 case "backup" -> new HistoryCommands(context).backup(maintenance.modesForBackup());
@@ -138,26 +136,14 @@ public final class ClusterCommand {
         }
     }
 
-    private static JoinToken readToken(String operand, Caller caller) throws ClusterException {
-        if (!operand.equals("-")) {
-            return JoinToken.parse(operand);
-        }
-        byte[] input = caller.input()
-                .orElseThrow(() -> new ClusterException(
-                        "Standard input is not available in the node's shell. Give the token instead of \"-\"."));
-        return JoinToken.parse(new String(input, StandardCharsets.UTF_8));
-    }
-
-    private void adopt(CommandLine line, Caller caller, Consumer<String> output)
-            throws ClusterException, CommandFailure {
+    private void adopt(CommandLine line, String user, Consumer<String> output) throws ClusterException, CommandFailure {
         List<String> operands = line.operands();
         if (operands.size() == 1) {
             throw line.usageError("adopt needs both ADDRESS and TOKEN, or neither");
         }
-        String user = caller.user();
         boolean hasOtherMode = operands.isEmpty()
                 ? component.adopt("", null, ClusterSyntax.port(line), user)
-                : component.adopt(operands.get(0), readToken(operands.get(1), caller), ClusterSyntax.port(line), user);
+                : component.adopt(operands.get(0), JoinToken.parse(operands.get(1)), ClusterSyntax.port(line), user);
         output.accept("This node is now managed. Root on any managed node can change its corosync.conf.");
         if (!component.isEncrypted()) {
             output.accept(ClusterComponent.UNENCRYPTED_WARNING);

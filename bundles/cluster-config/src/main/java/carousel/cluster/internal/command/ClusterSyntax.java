@@ -64,8 +64,7 @@ final class ClusterSyntax {
               cluster freeze|unfreeze SINGLETON [--json]
                   Neither restart nor move a singleton, or supervise it again.
               cluster adopt [ADDRESS] [TOKEN]
-                  Manage a running node of an existing cluster. The first node needs no token. With the
-                  TOKEN "-", read it from standard input.
+                  Manage a running node of an existing cluster. The first node needs no token.
 
             A change is validated on all running nodes and needs a majority of the nodes. A change of votes or
             members also needs quorum. A node that is down catches up when it returns.

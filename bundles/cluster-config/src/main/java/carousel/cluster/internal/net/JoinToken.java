@@ -30,13 +30,9 @@ public record JoinToken(String fingerprint, Bytes secret) {
         return "CRSL1-" + fingerprint + "-" + HexFormat.of().formatHex(secret.array());
     }
 
-    /**
-     * Returns the command line that uses this token at the node that issued it. The token is a here-string, because all
-     * local users can read the arguments of a process. A pipe from {@code echo} would not do: after a leading
-     * {@code sudo}, the token would be an argument again, and the join would not run as root.
-     */
+    /** Returns the command line that uses this token at the node that issued it. */
     public String command(String subcommand, Revision revision, int issuerId) {
-        return "carousel cluster " + subcommand + " " + revision.node(issuerId).firstAddress() + " - <<< " + text()
+        return "carousel cluster " + subcommand + " " + revision.node(issuerId).firstAddress() + " " + text()
                 + (revision.port() == Revision.DEFAULT_PORT ? "" : " --port " + revision.port());
     }
 }

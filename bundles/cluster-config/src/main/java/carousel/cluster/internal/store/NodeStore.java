@@ -69,8 +69,7 @@ public record NodeStore(MemberDisk disk, Path configuration) {
             return content == null ? null : ClusterCodec.decode(content, MemberState::read);
         } catch (IOException e) {
             throw new ClusterException("Cannot use " + stateFile() + ": " + e.getMessage()
-                    + ". Delete it, and run \"carousel cluster adopt ADDRESS - <<< TOKEN\" with a token"
-                    + " from another node.");
+                    + ". Delete it, and run \"carousel cluster adopt ADDRESS TOKEN\" with a token from another node.");
         }
     }
 
