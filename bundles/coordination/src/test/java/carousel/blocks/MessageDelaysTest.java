@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -118,35 +119,32 @@ class MessageDelaysTest {
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void overlappingWritesDoNotWaitForEachOther(boolean isOnLeader) {
-        Coordinator leader = start(3);
-        Coordinator writer = isOnLeader ? leader : followers.getFirst();
-        List<CompletableFuture<Long>> durations = new ArrayList<>();
-        for (int i = 0; i < 4; i++) {
-            long startMillis = group.clockMillis();
-            durations.add(write(writer).thenApply(_ -> group.clockMillis() - startMillis));
-            group.settle();
-            group.advance(SYNC_MILLIS + 1);
-        }
-        for (CompletableFuture<Long> duration : durations) {
-            assertEquals(2 * MESSAGE_MILLIS + SYNC_MILLIS, await(duration));
-        }
+        expectOfFourOverlapping(2 * MESSAGE_MILLIS + SYNC_MILLIS, isOnLeader, MessageDelaysTest::write);
     }
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void overlappingReadsDoNotWaitForEachOther(boolean isOnLeader) {
+        expectOfFourOverlapping(
+                2 * MESSAGE_MILLIS,
+                isOnLeader,
+                member -> member.map("map", Codec.STRING).getAsync("key"));
+    }
+
+    /** Starts four operations within one round trip, each after the time of a sync, so that they share no sync. */
+    private void expectOfFourOverlapping(
+            long millis, boolean isOnLeader, Function<Coordinator, CompletableFuture<?>> operation) {
         Coordinator leader = start(3);
-        Coordinator reader = isOnLeader ? leader : followers.getFirst();
+        Coordinator member = isOnLeader ? leader : followers.getFirst();
         List<CompletableFuture<Long>> durations = new ArrayList<>();
         for (int i = 0; i < 4; i++) {
             long startMillis = group.clockMillis();
-            durations.add(
-                    reader.map("map", Codec.STRING).getAsync("key").thenApply(_ -> group.clockMillis() - startMillis));
+            durations.add(operation.apply(member).thenApply(_ -> group.clockMillis() - startMillis));
             group.settle();
-            group.advance(MIN_TIMER_MILLIS);
+            group.advance(SYNC_MILLIS + 1);
         }
         for (CompletableFuture<Long> duration : durations) {
-            assertEquals(2 * MESSAGE_MILLIS, await(duration));
+            assertEquals(millis, await(duration));
         }
     }
 
