@@ -16,6 +16,7 @@ import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.Executor;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -121,11 +122,12 @@ final class MutantLoader extends URLClassLoader {
                 .newInstance(mutantStart);
     }
 
-    /** Counts votes with the mistake. */
+    /** Counts votes with the mistake. Like {@link VoteCounter#real}, it calls listeners in the simulation's thread. */
     VoteCounter counter() {
         try {
-            Object component =
-                    loadClass(QuorumComponent.class.getName()).getConstructor().newInstance();
+            Object component = loadClass(QuorumComponent.class.getName())
+                    .getConstructor(Executor.class)
+                    .newInstance((Executor) Runnable::run);
             List<?> services =
                     (List<?>) component.getClass().getMethod("services").invoke(component);
             return new VoteCounter(

@@ -64,18 +64,17 @@ public final class QuorumComponent implements Quorum, Votequorum {
 
     @Activate
     public QuorumComponent(BundleContext bundle) {
-        this();
+        this(ThreadPools.shared());
         registrations = services().stream()
                 .map(service -> bundle.registerService(ClusterService.class, service, null))
                 .toList();
     }
 
-    /** Creates the component outside OSGi. The caller attaches its {@link #services} to a node. */
-    public QuorumComponent() {
-        this(ThreadPools.shared());
-    }
-
-    /** Creates the component outside OSGi, with the executor that calls listeners and completes futures. */
+    /**
+     * Creates the component outside OSGi. The caller attaches its {@link #services} to a node.
+     *
+     * @param callbacks calls listeners and completes futures
+     */
     public QuorumComponent(Executor callbacks) {
         quorum = new QuorumService(callbacks);
         OrderedListeners<VotequorumListener> listeners = new OrderedListeners<>(callbacks, SubsystemLog.of("QUORUM"));
