@@ -286,6 +286,46 @@ class FloatingAddressIT {
         }
     }
 
+    /** NetworkManager adds its addresses with {@code noprefixroute}, and then the routes. */
+    @Test
+    @Order(1)
+    void addressLeavesOwnerWhoseDirectRouteVanishes() throws Exception {
+        List<String> hosts = List.of("server1", "server2", "client");
+        for (int i = 1; i <= hosts.size(); i++) {
+            MaglevLab.run(
+                    hosts.get(i - 1),
+                    "sh",
+                    "-ec",
+                    "for n in 24 25 26 27; do ip address add 198.$n.0." + i + "/24 dev eth0 noprefixroute"
+                            + "; ip route add 198.$n.0.0/24 dev eth0; done");
+        }
+        // The gateway does not exist, so the route that covers 198.25.0.0/24 reaches no client.
+        server1("ip route add 198.25.0.0/16 via 198.26.0.99");
+        // Two healthy subnets: a gateway serves the floating address of one, and the whole host in the other.
+        server1("ip route add default via 198.26.0.3 table 101 && ip rule add from 198.26.0.20 table 101"
+                + " && ip route replace 198.27.0.0/24 via 198.26.0.3");
+        set("floating.managed.priority.1", "200");
+        set("floating.managed.preempt", "yes");
+        set("floating.managed.addr", "198.24.0.20 198.25.0.20 198.26.0.20 198.27.0.20");
+        for (String address : List.of("198.24.0.20", "198.25.0.20", "198.26.0.20", "198.27.0.20")) {
+            awaitServedBy(address, 1);
+        }
+
+        server1("ip route delete 198.24.0.0/24 && ip route delete 198.25.0.0/24");
+        for (String address : List.of("198.24.0.20", "198.25.0.20")) {
+            awaitStatus(1, address + ": This host has lost its route to the subnet on eth0");
+            awaitServedBy(address, 2);
+        }
+        assertFalse(lab.node(1).shell("carousel:maglev").matches("(?s).*198.2[67].0.20: This host has lost.*"));
+
+        server1("ip route add 198.24.0.0/24 dev eth0 && ip route add 198.25.0.0/24 dev eth0");
+        awaitServedBy("198.25.0.20", 1);
+        lab.node(1).shell("carousel:cmapctl -D maglev.floating.managed.");
+        for (String host : hosts) {
+            MaglevLab.run(host, "sh", "-ec", "ip route flush root 198.24.0.0/14; ip address flush to 198.24.0.0/14");
+        }
+    }
+
     @Test
     @Order(2)
     void reportsBadAddressesAndServesTheOthers() throws Exception {

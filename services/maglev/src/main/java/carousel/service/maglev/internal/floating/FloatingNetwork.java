@@ -13,6 +13,7 @@ import carousel.service.maglev.internal.common.host.Netlink.Kind;
 import carousel.service.maglev.internal.common.host.NetlinkEvents;
 import carousel.service.maglev.internal.common.host.NetlinkMessage;
 import carousel.service.maglev.internal.common.host.Routes;
+import carousel.service.maglev.internal.common.host.Routes.Reach;
 import carousel.service.maglev.internal.common.ip.NumericAddress;
 import java.io.IOException;
 import java.net.Inet4Address;
@@ -332,19 +333,29 @@ public final class FloatingNetwork implements AutoCloseable {
                 && !new Routes(netlink).hasLocalRoute(lease.address(), lease.link());
     }
 
-    /**
-     * Returns whether the kernel has lost its route to the subnet of {@code source}, an address of the interface, and no
-     * other route replaces it. A subnet with {@code noprefixroute} may lack a route on purpose.
-     */
-    public boolean lacksSubnetRoute(InetAddress source, int link) throws IOException {
-        int prefixLength = host.addresses().stream()
-                .filter(own -> own.link() == link && own.addsSubnetRoute() && own.isOnLink(source))
+    /** Returns how packets from {@code source}, an address of the interface, reach the other hosts of its subnet. */
+    Reach reachOfSubnet(InetAddress source, int link) throws IOException {
+        if (LinkLocalIds.isPerInterface(source) || !usesDefaultTables(link)) {
+            return Reach.UNKNOWN;
+        }
+        List<Address> subnets =
+                host.addresses().stream().filter(own -> own.isOnLink(source)).toList();
+        int prefixLength = subnets.stream()
+                .filter(own -> own.link() == link)
                 .mapToInt(Address::prefixLength)
                 .min()
                 .orElse(Routes.bits(source));
-        return !LinkLocalIds.isPerInterface(source)
-                && usesDefaultTables(link)
-                && new Routes(netlink).isSubnetUnreachable(source, prefixLength);
+        Set<Integer> links = subnets.stream().map(Address::link).collect(Collectors.toSet());
+        return new Routes(netlink).reachOfSubnet(source, prefixLength, links);
+    }
+
+    /** Returns whether the kernel has added a route to the subnet of {@code source} with an address of the interface. */
+    boolean addsSubnetRoute(InetAddress source, int link) {
+        return host.addresses().stream()
+                .anyMatch(own -> own.link() == link
+                        && own.addsSubnetRoute()
+                        && own.prefixLength() < Routes.bits(source)
+                        && own.isOnLink(source));
     }
 
     /** A VRF device has its own routing table, and no ARP. {@link #place} rejects the ports of a VRF. */

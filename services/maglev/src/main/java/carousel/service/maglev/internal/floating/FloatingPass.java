@@ -75,7 +75,11 @@ final class FloatingPass {
         String leaseError = "";
         long routesCheckedNanos;
         boolean lacksLocalRoute;
-        boolean lacksSubnetRoute;
+        final SubnetRoute subnetRoute = new SubnetRoute();
+
+        Slot(long nowNanos) {
+            routesCheckedNanos = nowNanos - ROUTE_CHECK_NANOS;
+        }
     }
 
     /** An address whose interface works. */
@@ -311,10 +315,7 @@ final class FloatingPass {
      * host, so the node does not restore it, but becomes the last resort for the section.
      */
     private void checkRoutes(FloatingSettings floating, Site site, boolean hasAddress) {
-        Slot slot = memory.slots.get(site.address().id());
-        if (slot == null) {
-            return;
-        }
+        Slot slot = slot(site.address());
         InetAddress ip = site.address().address();
         Place place = site.place();
         if (nowNanos - slot.routesCheckedNanos >= ROUTE_CHECK_NANOS) {
@@ -323,21 +324,25 @@ final class FloatingPass {
                 if (hasAddress) {
                     Lease lease = network.leaseFor(ip, site.address().prefixLength(), place);
                     slot.lacksLocalRoute = network.lacksLocalRoute(lease);
-                    slot.lacksSubnetRoute = !slot.lacksLocalRoute && network.lacksSubnetRoute(ip, place.index());
-                } else if (slot.lacksSubnetRoute) {
-                    // A routing rule may select the floating address, so another source can only end the report.
-                    Optional<InetAddress> own = place.ownAddress();
-                    slot.lacksSubnetRoute = own.isPresent() && network.lacksSubnetRoute(own.get(), place.index());
+                    if (!slot.lacksLocalRoute) {
+                        slot.subnetRoute.checkAsOwner(network, ip, place);
+                    }
+                } else {
+                    slot.subnetRoute.checkAsSpare(network, place);
                 }
             });
         }
-        if (slot.lacksSubnetRoute) {
+        if (slot.subnetRoute.isLost()) {
             doubtful.addAll(floating.rankedIds());
             block(
                     site.address(),
-                    "This host has lost its route to the subnet on " + place.name() + ", so it cannot respond to"
-                            + " clients there. Restore the route, or restart the interface.");
+                    "This host has lost its route to the subnet on " + place.name() + ", so its responses may not"
+                            + " reach clients there. Restore the route, or restart the interface.");
         }
+    }
+
+    private Slot slot(Address address) {
+        return memory.slots.computeIfAbsent(address.id(), key -> new Slot(nowNanos));
     }
 
     /** Serves an address if that was decided, and reports its other holders. Returns false if the kernel rejects it. */
@@ -452,7 +457,7 @@ final class FloatingPass {
         Address address = site.address();
         Place place = site.place();
         InetAddress ip = address.address();
-        Slot slot = memory.slots.computeIfAbsent(address.id(), key -> new Slot());
+        Slot slot = slot(address);
         boolean isNew = slot.served == null || slot.served.index() != place.index() || slot.served.mac() != place.mac();
         InetAddress hop = assignment.standbyHops().get(ip);
         if (hop != null && place.ownAddress().isPresent()) {

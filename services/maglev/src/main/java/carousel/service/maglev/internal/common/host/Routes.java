@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** Reads and changes the kernel's routes to single addresses. */
@@ -64,6 +65,17 @@ public record Routes(Netlink netlink) {
     /** The next hops for a destination, none if it is unreachable or local, and the route's own MTU or 0. */
     public record Lookup(List<Hop> hops, int mtuBytes) {}
 
+    /** How a host reaches the other hosts of one of its subnets. */
+    public enum Reach {
+        /** Without a gateway, on an interface that is attached to the subnet. */
+        DIRECT,
+        /** By any other route, such as the default route. */
+        INDIRECT,
+        NONE,
+        /** The subnet has no other host, or the question does not apply to it. */
+        UNKNOWN
+    }
+
     /** Returns the route that the kernel would use for a packet from this host. */
     public Lookup lookup(InetAddress address) throws IOException {
         NetlinkMessage route;
@@ -107,12 +119,14 @@ public record Routes(Netlink netlink) {
     }
 
     /**
-     * Returns whether packets from {@code source}, an address of this host, have no route to the other hosts of its
-     * subnet. Any route counts, also a default route. It queries one address for each host bit until it finds a route,
-     * because a single address could be local or a broadcast address.
+     * Returns how packets from {@code source}, an address of this host, reach the other hosts of its subnet. It queries
+     * one address for each host bit until it finds a route, because a single address could be local or a broadcast
+     * address.
+     *
+     * @param links the interfaces that are attached to the subnet
      */
-    public boolean isSubnetUnreachable(InetAddress source, int prefixLength) throws IOException {
-        boolean isUnreachable = false;
+    public Reach reachOfSubnet(InetAddress source, int prefixLength, Set<Integer> links) throws IOException {
+        Reach reach = Reach.UNKNOWN;
         for (int bit = prefixLength; bit < bits(source); bit++) {
             byte[] neighbour = source.getAddress();
             neighbour[bit / Byte.SIZE] ^= (byte) (0x80 >> (bit % Byte.SIZE));
@@ -122,17 +136,19 @@ public record Routes(Netlink netlink) {
                     .with(DESTINATION, neighbour)
                     .with(SOURCE, source.getAddress());
             try {
-                if (netlink.get(query).byteAt(TYPE) == TYPE_UNICAST) {
-                    return false;
+                NetlinkMessage route = netlink.get(query);
+                if (route.byteAt(TYPE) == TYPE_UNICAST) {
+                    Hop hop = hop(route.number(INTERFACE), route.attribute(GATEWAY), route.attribute(VIA));
+                    return hop.gateway() == null && links.contains(hop.link()) ? Reach.DIRECT : Reach.INDIRECT;
                 }
             } catch (Netlink.RejectedException e) {
                 if (e.errno != LibC.ENETUNREACH) {
-                    return false; // an administrator's route of the type unreachable, prohibit or blackhole
+                    return Reach.UNKNOWN; // an administrator's route of the type unreachable, prohibit or blackhole
                 }
-                isUnreachable = true;
+                reach = Reach.NONE;
             }
         }
-        return isUnreachable;
+        return reach;
     }
 
     /** Creates a hop. {@code via} is a gateway of the other address family, preceded by that family. */
