@@ -11,7 +11,13 @@ final class SecretValues {
             "(?:pass|passw(?:or)?d|passphrase|pwd|secret|token|key|credentials?|auth)";
 
     /** A quoted string, or a word that ends before a quote or the next parameter of a URL. */
-    private static final String ARGUMENT = "(?:\"[^\"]*+\"|'[^']*+'|(?:[^\\s\"'&]|&(?!\\w+=))++)";
+    private static final String ARGUMENT = "(?:\"[^\"]*+\"|'[^']*+'|(?:\\\\.|[^\\s\"'&]|&(?!\\w+=))++)";
+
+    /** A client of MySQL or MariaDB, and its arguments up to the next one. */
+    private static final String MYSQL = "\\b(?:mysql|mariadb)[\\w-]*+(?=\\s).*?\\s";
+
+    /** MySQL's option for the password, which can follow the options without a value in one word. */
+    private static final String MYSQL_PASSWORD = "-[ABCEHNXbcfnqrstvw]*+p";
 
     /**
      * Matches the settings whose whole value is secret. The section environment may be misspelt, and what a health
@@ -30,13 +36,18 @@ final class SecretValues {
     /** In each pattern, group 1 is the text before a secret, and the rest of the match is the secret. */
     private static final List<Pattern> SECRET_PARTS = List.of(
             Pattern.compile("(://[^\\s/:@]*+:)[^\\s/]*(?=@)"),
+            Pattern.compile("(://)[^\\s/:@]++(?=@[^\\s/@]*+(?!@))"),
             Pattern.compile("(?i)(" + SECRET_WORD + "=)" + ARGUMENT),
             Pattern.compile("(?i)(?<![\\w.-])(-[\\w.-]*" + SECRET_WORD + "\\s++)(?!-)" + ARGUMENT),
             Pattern.compile("(?i)((?:authorization|[\\w-]-" + SECRET_WORD + "):\\s*+(?:bearer |basic )?+)" + ARGUMENT),
-            Pattern.compile("(\\bcurl\\b.*\\s(?:-u|--user)\\s++[^\\s:]++:)" + ARGUMENT),
+            Pattern.compile("(\\bcurl\\b.*\\s(?:-[a-zA-Z]*?u|--user)[\\s=]*+[^\\s:]++:)" + ARGUMENT),
             // These short options have other meanings in other programs, as in "mkdir -p".
-            Pattern.compile("(\\b(?:mysql|mariadb)[\\w-]*+(?=\\s).*?\\s-p)" + ARGUMENT),
-            Pattern.compile("(\\b(?:redis|valkey)-cli\\b.*?\\s-a\\s++)" + ARGUMENT));
+            Pattern.compile("(" + MYSQL + MYSQL_PASSWORD + ")" + ARGUMENT),
+            Pattern.compile("(" + MYSQL + "([\"'])" + MYSQL_PASSWORD + ").+?(?=\\2)"),
+            Pattern.compile("(\\b(?:sshpass|mongosh|check_mysql\\w*+)(?=\\s).*?\\s-p\\s*+)" + ARGUMENT),
+            Pattern.compile("(\\bldap[a-z]++(?=\\s).*?\\s-w\\s*+)" + ARGUMENT),
+            Pattern.compile("(\\b(?:redis|valkey|keydb)-cli\\b.*?\\s-a\\s++)" + ARGUMENT),
+            Pattern.compile("(\\b(?:redis|valkey|keydb)-cli\\b.*?\\s(?i:auth)\\s++)[^;|&]*[^;|&\\s]"));
 
     private SecretValues() {}
 

@@ -251,6 +251,18 @@ class SettingsDiffTest {
             sam.application[a].command         | run --keyfile /k --no-auth --key-dir d | run --keyfile /k --no-auth --key-dir d
             sam.application[a].java_options    | -Ddb.password=x -Xmx1g                | -Ddb.password=*** -Xmx1g
             sam.application[a].health          | mysqladmin -uroot -px -P3306 ping     | mysqladmin -uroot -p*** -P3306 ping
+            sam.application[a].health          | mysql -Bpx -upeter                    | mysql -Bp*** -upeter
+            sam.application[a].health          | mysql "-px y" db                      | mysql "-p***" db
+            sam.application[a].health          | mysql -px\\ y db                      | mysql -p*** db
+            sam.application[a].health          | curl -fsu admin:x http://db/          | curl -fsu admin:*** http://db/
+            sam.application[a].health          | curl -uadmin:x http://db/             | curl -uadmin:*** http://db/
+            sam.application[a].health          | redis-cli -u redis://x@db ping        | redis-cli -u redis://***@db ping
+            sam.application[a].health          | redis-cli AUTH admin x                | redis-cli AUTH ***
+            sam.application[a].health          | keydb-cli -a x ping                   | keydb-cli -a *** ping
+            sam.application[a].health          | sshpass -p x ssh -p 22 db             | sshpass -p *** ssh -p 22 db
+            sam.application[a].health          | mongosh -u admin -p x                 | mongosh -u admin -p ***
+            sam.application[a].health          | check_mysql -p x -P 3306              | check_mysql -p *** -P 3306
+            sam.application[a].health          | ldapwhoami -x -w x                    | ldapwhoami -x -w ***
             sam.application[a].health          | redis-cli -p 6379 -a x ping           | redis-cli -p 6379 -a *** ping
             sam.application[a].command         | run -p80 -a all                       | run -p80 -a all
             maglev.command.auth                | curl -u me:x -H "Authorization: Bearer x" | curl -u me:*** -H "Authorization: Bearer ***"
