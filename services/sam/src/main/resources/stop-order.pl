@@ -2,7 +2,8 @@
 # if all got the signal at the same time:
 #   - su and runuser kill their child 2 s after a signal, so their descendants get the signal instead.
 #   - A program dies of SIGPIPE when the reader of its output has gone, so a reader waits until its writers have exited.
-#     It then gets the signal only if it has a handler, because it would otherwise lose the input that it has read.
+#     It then gets the signal only if it has a handler, because it would otherwise lose the input that it has read. A
+#     server always gets it, because it need not exit at the end of its input.
 #
 #   stop-order.pl SIGNAL[,HUP] TARGET...   exits when all signals are sent. Status 1: no process has got one
 #   stop-order.pl 0 SU               sends no signal, but keeps this su from killing its child
@@ -48,6 +49,22 @@ sub has_handler {
     return if !is_in_signal_set($pid, 'SigBlk');
     return grep({ open_file($pid, $_) eq 'anon_inode:[signalfd]' } numbered_entries("$pid/fd"))
         || grep({ read_proc("$pid/task/$_/wchan") =~ /sigtimedwait/ } numbered_entries("$pid/task"));
+}
+
+# The inode is the tenth column of a TCP socket, and the state 0A and the flag 00010000 mean that a socket listens.
+sub is_server {
+    my ($pid) = @_;
+    my %is_own = map { open_file($pid, $_) =~ /^socket:\[(\d+)/ ? ($1 => 1) : () } numbered_entries("$pid/fd");
+    return if !%is_own;
+    for my $protocol (qw(tcp tcp6 unix)) {
+        open my $table, '<', "/proc/$pid/net/$protocol" or next;
+        while (my $line = <$table>) {
+            my @column = split ' ', $line;
+            my $inode = $column[3] eq '0A' ? $column[9] : $column[3] eq '00010000' ? $column[6] : 0;
+            return 1 if $is_own{$inode};
+        }
+    }
+    return;
 }
 
 sub writes_to {
@@ -132,7 +149,8 @@ sub release_readers {
         next if @writers && has_unfinished_input($pid);
         delete $is_waiting{$pid};
         # The id may belong to another process by now.
-        send_signal($pid) if open_file($pid, $descriptor{$pid}) eq $pipe{$pid} && (@writers || has_handler($pid));
+        next if open_file($pid, $descriptor{$pid}) ne $pipe{$pid};
+        send_signal($pid) if @writers || has_handler($pid) || is_server($pid);
     }
 }
 

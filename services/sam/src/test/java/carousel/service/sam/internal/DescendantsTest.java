@@ -151,6 +151,24 @@ class DescendantsTest {
         assertEquals(List.of(), kills());
     }
 
+    /** Such a pipeline keeps the standard input of a server open. */
+    @ParameterizedTest
+    @ValueSource(strings = {"IO::Socket::INET->new(LocalAddr => '127.0.0.1'", "IO::Socket::UNIX->new(Local => 's'"})
+    void plannedStopSignalsAServerThatIgnoresItsInputAndHasNoHandler(String socket) throws Exception {
+        Path server = Files.writeString(directory.resolve("server.pl"), """
+                use IO::Socket;
+                $| = 1;
+                my $socket = %s, Listen => 1) or die $!;
+                print "ready\\n";
+                $socket->accept while 1;
+                """.formatted(socket));
+        Path wrapper = Files.writeString(directory.resolve("app.sh"), "yes | perl " + server);
+        node.configure("command: sh " + wrapper, "stop_timeout: 30000");
+        node.await(() -> node.output().contains("ready"));
+        node.stop();
+        assertEquals(List.of(), kills());
+    }
+
     @Test
     void wrapperOfAPipelineGetsTheSignalBeforeItsChild() throws Exception {
         Files.writeString(directory.resolve("PrintKills.pm"), """
