@@ -13,22 +13,14 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A receiver gets the events that were queued before its settings were corrected. */
+/** A receiver also learns what has happened before it was ready. */
 class NotificationQueueIT {
     @TempDir
     Path directory;
 
     @Test
     void queueSurvivesChangesOfTheSettingsIncludingAnInvalidOne() throws Exception {
-        SingleNodeCluster.configure(directory, "");
-        NodeProcess node = new NodeProcess(
-                Path.of(System.getProperty("full.dir")),
-                directory.resolve("home"),
-                List.of(),
-                "--node",
-                "one",
-                "-c",
-                directory.resolve("corosync.conf").toString());
+        NodeProcess node = start("");
         try {
             node.awaitMembers(1);
             Path settings = node.home().resolve("etc/carousel.notify.cfg");
@@ -52,5 +44,39 @@ class NotificationQueueIT {
         } finally {
             node.close();
         }
+    }
+
+    @Test
+    void receiverGetsTheSingletonThatTheNodeAlreadyHas() throws Exception {
+        NodeProcess node = start("sam {\napplication {\nname: db\ncommand: sleep 600\nsingleton: yes\n}\n}\n");
+        try {
+            Await.until("the singleton runs", () -> node.log().contains("Singleton db runs on one"));
+
+            Path received = Files.createFile(directory.resolve("received"));
+            Path program = Files.writeString(
+                    directory.resolve("record"), "#!/bin/sh\necho $CAROUSEL_EVENT $CAROUSEL_STATE >> " + received);
+            Files.setPosixFilePermissions(program, PosixFilePermissions.fromString("rwx------"));
+            Files.writeString(
+                    node.home().resolve("etc/carousel.notify.cfg"),
+                    "command = " + program + "\ncommand.events = singleton\n");
+
+            Await.untilAsserted(
+                    "the command has the event",
+                    () -> assertEquals(List.of("singleton gained"), Files.readAllLines(received)));
+        } finally {
+            node.close();
+        }
+    }
+
+    private NodeProcess start(String sections) throws Exception {
+        SingleNodeCluster.configure(directory, sections);
+        return new NodeProcess(
+                Path.of(System.getProperty("full.dir")),
+                directory.resolve("home"),
+                List.of(),
+                "--node",
+                "one",
+                "-c",
+                directory.resolve("corosync.conf").toString());
     }
 }

@@ -12,7 +12,9 @@ import carousel.api.quorum.QuorumTrack;
 import carousel.common.log.Futures;
 import java.time.Instant;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -53,6 +55,10 @@ final class ClusterWatch implements AutoCloseable {
     // Guarded by this.
     private final Map<String, CmapTrack> linkTracks = new HashMap<>();
     private final Map<String, String> names = new HashMap<>();
+
+    /** By key, whether the last event of a floating address or singleton has said that this node has it. */
+    private final Map<String, Boolean> isOwned = new HashMap<>();
+
     private boolean isQuorate;
     private boolean isClosed;
 
@@ -82,13 +88,19 @@ final class ClusterWatch implements AutoCloseable {
         links = cmap.trackAll(
                 CmapMap.STATS, "stats.knet.node", Set.of(Kind.ADD, Kind.DELETE), this::linkAddedOrRemoved);
         clients = cmap.trackAll(CmapMap.STATS, "stats.ipcs.", Set.of(Kind.ADD, Kind.DELETE), this::clientChanged);
-        floating = cmap.trackAll(CmapMap.ICMAP, SERVED, Set.of(Kind.ADD, Kind.DELETE), this::floatingChanged);
+        floating = cmap.trackAll(CmapMap.ICMAP, SERVED, Set.of(Kind.ADD, Kind.DELETE), this::serviceChanged);
         singletons =
-                cmap.trackAll(CmapMap.ICMAP, OWNER, Set.of(Kind.ADD, Kind.MODIFY, Kind.DELETE), this::ownerChanged);
+                cmap.trackAll(CmapMap.ICMAP, OWNER, Set.of(Kind.ADD, Kind.MODIFY, Kind.DELETE), this::serviceChanged);
         Futures.logFailureAtDebug(
                 cmap.entries(CmapMap.STATS, "stats.").thenAccept(entries -> entries.forEach(this::addExisting)),
                 LOG,
                 "Reading the existing links and clients");
+        for (String prefix : List.of(SERVED, OWNER)) {
+            Futures.logFailureAtDebug(
+                    cmap.entries(CmapMap.ICMAP, prefix).thenAccept(entries -> entries.forEach(this::serviceFound)),
+                    LOG,
+                    "Reading the services that this node has");
+        }
         quorumTrack = quorum.track(this::quorumChanged);
     }
 
@@ -118,26 +130,41 @@ final class ClusterWatch implements AutoCloseable {
         }
     }
 
-    // ---- floating addresses
+    // ---- floating addresses and singletons
 
-    private void floatingChanged(CmapEvent event) {
-        boolean isGained = event.kind() == Kind.ADD;
-        CmapValue addresses = isGained ? event.newValue() : event.oldValue();
-        publish(new ClusterEvent.Floating(
-                local,
-                event.key().substring(SERVED.length()),
-                addresses == null ? "" : addresses.toString(),
-                isGained));
+    /** Handles a key that may be older than the trackers. An event for that key is at least as recent. */
+    private synchronized void serviceFound(String key, CmapValue value) {
+        if (!isOwned.containsKey(key) && !isClosed) {
+            updateService(key, null, value);
+        }
     }
 
-    // ---- singletons
+    private void serviceChanged(CmapEvent event) {
+        updateService(
+                event.key(),
+                event.kind() == Kind.ADD ? null : event.oldValue(),
+                event.kind() == Kind.DELETE ? null : event.newValue());
+    }
 
-    private void ownerChanged(CmapEvent event) {
-        boolean wasOwner = event.kind() != Kind.ADD && isLocalNode(event.oldValue());
-        boolean isOwner = event.kind() != Kind.DELETE && isLocalNode(event.newValue());
-        if (wasOwner != isOwner) {
-            publish(new ClusterEvent.Singleton(local, event.key().substring(OWNER.length()), isOwner));
+    private synchronized void updateService(String key, @Nullable CmapValue before, @Nullable CmapValue now) {
+        boolean isOwner = meansOwnership(key, now);
+        boolean wasOwner = isOwned.getOrDefault(key, meansOwnership(key, before));
+        isOwned.put(key, isOwner);
+        if (isOwner == wasOwner) {
+            return;
         }
+        publish(
+                key.startsWith(OWNER)
+                        ? new ClusterEvent.Singleton(local, key.substring(OWNER.length()), isOwner)
+                        : new ClusterEvent.Floating(
+                                local,
+                                key.substring(SERVED.length()),
+                                Objects.toString(isOwner ? now : before, ""),
+                                isOwner));
+    }
+
+    private boolean meansOwnership(String key, @Nullable CmapValue value) {
+        return key.startsWith(OWNER) ? isLocalNode(value) : value != null;
     }
 
     private boolean isLocalNode(@Nullable CmapValue nodeId) {
