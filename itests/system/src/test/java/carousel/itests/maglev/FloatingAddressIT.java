@@ -327,6 +327,66 @@ class FloatingAddressIT {
     }
 
     @Test
+    @Order(1)
+    void spareReportsItsVanishedRouteButNotARouteToAPartOfTheSubnet() throws Exception {
+        List<String> hosts = List.of("server1", "server2", "client");
+        for (int i = 1; i <= hosts.size(); i++) {
+            MaglevLab.run(
+                    hosts.get(i - 1),
+                    "sh",
+                    "-ec",
+                    "for n in 28 29 30; do ip address add 198.$n.0." + i + "/24 dev eth0; done");
+        }
+        server1("ip route add unreachable 198.28.0.0/16 && ip route add 198.29.0.128/25 via 198.30.0.3");
+        set("floating.spare.priority.1", "50");
+        set("floating.spare.preempt", "yes");
+        set("floating.spare.addr", "198.30.0.20 198.28.0.20 198.29.0.20");
+        awaitServedBy("198.29.0.20", 2);
+        awaitStatus(1, "spare +198.30.0.20.* idle");
+
+        server1("ip route add 198.30.0.128/25 via 198.30.0.3"
+                + " && ip route delete 198.28.0.0/24 && ip route delete 198.29.0.0/24");
+        for (String address : List.of("198.28.0.20", "198.29.0.20")) {
+            awaitStatus(1, address + ": This host has lost its route to the subnet on eth0");
+        }
+        assertFalse(lab.node(1).shell("carousel:maglev").contains("198.30.0.20: This host has lost"));
+
+        lab.node(1).shell("carousel:cmapctl -D maglev.floating.spare.");
+        for (String host : hosts) {
+            MaglevLab.run(host, "sh", "-ec", "ip route flush root 198.28.0.0/14; ip address flush to 198.28.0.0/14");
+        }
+    }
+
+    /** Each server still reaches its own backend, so the health checks cannot tell which one is at fault. */
+    @Test
+    @Order(1)
+    void balancedAddressLeavesOwnerWithoutRouteToItsSubnet() throws Exception {
+        List<String> hosts = List.of("server1", "server2", "client");
+        for (int i = 1; i <= hosts.size(); i++) {
+            MaglevLab.run(hosts.get(i - 1), "ip", "address", "add", "198.32.0." + i + "/24", "dev", "eth0");
+        }
+        set("floating.cut.priority.1", "200");
+        set("floating.cut.preempt", "yes");
+        set("pool.cut.backends", "198.32.0.1 198.32.0.2");
+        set("pool.cut.encap", "direct");
+        set("vip.cut.addr", "198.32.0.20");
+        awaitOwner("cut", 1);
+        awaitServedBy("198.32.0.20", 1);
+
+        server1("ip route delete 198.32.0.0/24");
+        awaitStatus(1, "198.32.0.20: This host has lost its route to the subnet on eth0");
+        awaitOwner("cut", 2);
+        awaitServedBy("198.32.0.20", 2);
+
+        for (String section : List.of("vip", "pool", "floating")) {
+            lab.node(1).shell("carousel:cmapctl -D maglev." + section + ".cut.");
+        }
+        for (String host : hosts) {
+            MaglevLab.run(host, "ip", "address", "flush", "to", "198.32.0.0/24");
+        }
+    }
+
+    @Test
     @Order(2)
     void reportsBadAddressesAndServesTheOthers() throws Exception {
         MaglevLab.run("client", "ip", "address", "add", "192.0.2.30/32", "dev", "eth0");

@@ -304,31 +304,29 @@ final class FloatingPass {
         }
         boolean isMissing =
                 isLeased(address) && !network.hasAddress(network.leaseFor(ip, address.prefixLength(), site.place()));
-        if (!address.isBalanced()) {
-            checkRoutes(floating, site, !isMissing);
-        }
+        checkRoutes(floating, site, !address.isBalanced() && !isMissing);
         return new Candidate(watch, condition, isMissing);
     }
 
     /**
-     * Checks the routes of a plain address, whose loss the probes cannot detect. The route to the subnet belongs to the
+     * Checks the routes of an address, whose loss the probes cannot detect. The route to the subnet belongs to the
      * host, so the node does not restore it, but becomes the last resort for the section.
      */
-    private void checkRoutes(FloatingSettings floating, Site site, boolean hasAddress) {
+    private void checkRoutes(FloatingSettings floating, Site site, boolean hasPlainLease) {
         Slot slot = slot(site.address());
         InetAddress ip = site.address().address();
         Place place = site.place();
         if (nowNanos - slot.routesCheckedNanos >= ROUTE_CHECK_NANOS) {
             slot.routesCheckedNanos = nowNanos;
             attempt(() -> {
-                if (hasAddress) {
+                if (hasPlainLease) {
                     Lease lease = network.leaseFor(ip, site.address().prefixLength(), place);
                     slot.lacksLocalRoute = network.lacksLocalRoute(lease);
                     if (!slot.lacksLocalRoute) {
-                        slot.subnetRoute.checkAsOwner(network, ip, place);
+                        slot.subnetRoute.checkLease(network, ip, place);
                     }
                 } else {
-                    slot.subnetRoute.checkAsSpare(network, place);
+                    slot.subnetRoute.checkHost(network, place);
                 }
             });
         }

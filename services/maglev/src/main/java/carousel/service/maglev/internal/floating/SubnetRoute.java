@@ -6,7 +6,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 
 /**
- * Detects that the host has lost its route to the subnet of a plain address. Some hosts reach their subnet through a
+ * Detects that the host has lost its route to the subnet of an address. Some hosts reach their subnet through a
  * gateway, or not at all, on purpose. A missing route therefore counts only if there is evidence that it has existed.
  */
 final class SubnetRoute {
@@ -19,41 +19,35 @@ final class SubnetRoute {
         return isLost;
     }
 
-    /** Queries the kernel while the interface has the address. */
-    void checkAsOwner(FloatingNetwork network, InetAddress address, Place place) throws IOException {
-        Reach ofHost = observe(network, place.ownAddress().orElse(address), place);
-        Reach ofAddress = network.reachOfSubnet(address, place.index());
-        isLost = isLoss(ofAddress, ofHost, network.addsSubnetRoute(address, place.index()), place);
+    /** Queries the kernel while the interface has the address, which a routing rule may give routes of its own. */
+    void checkLease(FloatingNetwork network, InetAddress address, Place place) throws IOException {
+        boolean hasVanished =
+                hasVanished(network.reachOfSubnet(place.ownAddress().orElse(address), place.index()), place);
+        isLost = switch (network.reachOfSubnet(address, place.index())) {
+            case DIRECT, UNKNOWN -> false;
+            case OTHER -> hasVanished;
+            case NONE -> hasVanished || network.addsSubnetRoute(address, place.index());
+        };
     }
 
-    /**
-     * Queries the kernel with the host's own address as the source. A routing rule may select the floating address, so
-     * the result can only end a report, or be evidence for a later one.
-     */
-    void checkAsSpare(FloatingNetwork network, Place place) throws IOException {
+    /** Queries the kernel with the host's own address as the source. */
+    void checkHost(FloatingNetwork network, Place place) throws IOException {
         InetAddress own = place.ownAddress().orElse(null);
         if (own == null) {
+            // The route belonged to the lease, and the next lease adds it again.
+            directLink = 0;
             isLost = false;
-        } else if (isLost || directLink != place.index()) {
-            Reach reach = observe(network, own, place);
-            isLost &= isLoss(reach, reach, network.addsSubnetRoute(own, place.index()), place);
+            return;
         }
+        Reach reach = network.reachOfSubnet(own, place.index());
+        isLost = hasVanished(reach, place) || (isLost && reach == Reach.NONE);
     }
 
-    private Reach observe(FloatingNetwork network, InetAddress source, Place place) throws IOException {
-        Reach reach = network.reachOfSubnet(source, place.index());
+    /** Records the reach of the host's own packets, and returns whether it was direct only earlier. */
+    private boolean hasVanished(Reach reach, Place place) {
         if (reach == Reach.DIRECT) {
             directLink = place.index();
         }
-        return reach;
-    }
-
-    private boolean isLoss(Reach ofAddress, Reach ofHost, boolean wasAddedByKernel, Place place) {
-        boolean hasVanished = directLink == place.index() && (ofHost == Reach.INDIRECT || ofHost == Reach.NONE);
-        return switch (ofAddress) {
-            case DIRECT, UNKNOWN -> false;
-            case INDIRECT -> hasVanished;
-            case NONE -> hasVanished || wasAddedByKernel;
-        };
+        return directLink == place.index() && (reach == Reach.OTHER || reach == Reach.NONE);
     }
 }

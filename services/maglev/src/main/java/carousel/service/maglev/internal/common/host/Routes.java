@@ -69,8 +69,8 @@ public record Routes(Netlink netlink) {
     public enum Reach {
         /** Without a gateway, on an interface that is attached to the subnet. */
         DIRECT,
-        /** By any other route, such as the default route. */
-        INDIRECT,
+        /** Only other routes match, such as the default route or one of the type {@code unreachable}. */
+        OTHER,
         NONE,
         /** The subnet has no other host, or the question does not apply to it. */
         UNKNOWN
@@ -120,8 +120,8 @@ public record Routes(Netlink netlink) {
 
     /**
      * Returns how packets from {@code source}, an address of this host, reach the other hosts of its subnet. It queries
-     * one address for each host bit until it finds a route, because a single address could be local or a broadcast
-     * address.
+     * one address for each host bit until it finds a direct route, because a single address could be local, be a
+     * broadcast address, or have a more specific route.
      *
      * @param links the interfaces that are attached to the subnet
      */
@@ -139,13 +139,14 @@ public record Routes(Netlink netlink) {
                 NetlinkMessage route = netlink.get(query);
                 if (route.byteAt(TYPE) == TYPE_UNICAST) {
                     Hop hop = hop(route.number(INTERFACE), route.attribute(GATEWAY), route.attribute(VIA));
-                    return hop.gateway() == null && links.contains(hop.link()) ? Reach.DIRECT : Reach.INDIRECT;
+                    if (hop.gateway() == null && links.contains(hop.link())) {
+                        return Reach.DIRECT;
+                    }
+                    reach = Reach.OTHER;
                 }
             } catch (Netlink.RejectedException e) {
-                if (e.errno != LibC.ENETUNREACH) {
-                    return Reach.UNKNOWN; // an administrator's route of the type unreachable, prohibit or blackhole
-                }
-                reach = Reach.NONE;
+                // Other errors come from a route of the type unreachable, prohibit or blackhole.
+                reach = e.errno == LibC.ENETUNREACH && reach != Reach.OTHER ? Reach.NONE : Reach.OTHER;
             }
         }
         return reach;
