@@ -60,6 +60,33 @@ class ClusterRecoveryIT {
         }
     }
 
+    /** Release 0.8.0 has accepted the key {@code folder}. */
+    @Test
+    void rebuildsFromABackupWithARemovedKey() throws Exception {
+        cluster.join(2, cluster.init().get(0));
+        cluster.start(2);
+        cluster.run(2, "status --wait");
+        cluster.awaitAgreement(1, 2);
+        String addsApplication =
+                "printf 'sam {\\napplication {\\nname: web\\ncommand: sleep 600\\nfolder: /\\n}\\n}\\n' >>";
+        shell(0, addsApplication, cluster.commandLine(1, "edit --force"));
+        shell(0, "", cluster.commandLine(1, "backup old.backup"));
+        lose(1);
+        lose(2);
+
+        ProgramRun restore = cluster.setUp(1, "restore old.backup --force");
+        assertEquals(0, restore.status(), restore::toString);
+        cluster.start(1);
+        String join = ManagedCluster.printedCommands(restore.output()).get(0) + " --replace";
+        assertContains(cluster.setUp(2, join).errors(), "use --force");
+        cluster.join(2, join + " --force");
+        cluster.start(2);
+        cluster.awaitAgreement(1, 2);
+
+        shell(0, "sed -i s/folder/working_dir/", cluster.commandLine(1, "edit"));
+        Await.until("the application runs", () -> cluster.node(2).shell("sam").contains("running"));
+    }
+
     /** Runs a shell command as a user of sudo, and returns all its output. */
     private String shell(int status, String editor, String command) throws Exception {
         ProgramRun run = ProgramRun.of(

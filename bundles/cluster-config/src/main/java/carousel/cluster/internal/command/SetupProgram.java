@@ -282,15 +282,8 @@ public final class SetupProgram {
                     + String.join(", ", node.addresses().values()) + "). Choose another node with --name, or give the"
                     + " new address of every node that has one, as in " + node.name() + "=ADDRESS.");
         }
-        try {
-            checkUsable(revision, node.name(), List.copyOf(node.addresses().values()));
-        } catch (ClusterException e) {
-            // A backup cannot be edited, so a mistake in it must not make it useless.
-            if (!line.has("--force")) {
-                throw new ClusterException(e.reason() + "\nTo write the files anyway, use --force.");
-            }
-            print("Warning: " + e.reason().replace(" Nothing was changed.", ""));
-        }
+        checkUsableUnlessForced(
+                revision, node.name(), List.copyOf(node.addresses().values()));
         List<String> notices = write(revision, node.id(), backup.isAdopted());
         installSecrets(JoinSecrets.NONE, revision, node, notices);
         RevisionHistory history = new RevisionHistory(store);
@@ -354,7 +347,11 @@ public final class SetupProgram {
                 throw new ClusterException(Edits.otherAddress(listed));
             }
             addresses = List.copyOf(listed.addresses().values());
-            checkUsable(preview, listed.name(), addresses);
+            if (replaces) {
+                checkUsableUnlessForced(preview, listed.name(), addresses);
+            } else {
+                checkUsable(preview, listed.name(), addresses);
+            }
             reply = client.request(kind, name, addresses, "", user, line.has("--force"), nodeId);
         }
         Revision revision = reply.granted();
@@ -393,6 +390,22 @@ public final class SetupProgram {
             LocalAddresses.resolve(ListedNode.checkAddress(address));
         }
         return addresses;
+    }
+
+    /**
+     * A backup cannot be edited, and a restored cluster rejects changes until its nodes are replaced. A mistake in the
+     * configuration must therefore not prevent either step.
+     */
+    private void checkUsableUnlessForced(Revision revision, String nodeName, List<String> addresses)
+            throws ClusterException {
+        try {
+            checkUsable(revision, nodeName, addresses);
+        } catch (ClusterException e) {
+            if (!line.has("--force")) {
+                throw new ClusterException(e.reason() + "\nTo write the files anyway, use --force.");
+            }
+            print("Warning: " + e.reason().replace(" Nothing was changed.", ""));
+        }
     }
 
     /** Checks that a node could start here with this revision, before anything is changed on any machine. */
