@@ -3,6 +3,7 @@ package carousel.engine.internal.health;
 import carousel.api.internal.NodeNames;
 import carousel.api.internal.NodeSnapshot;
 import carousel.api.internal.ServiceId;
+import carousel.api.internal.StopImpact;
 import carousel.api.internal.diagnosis.Problem;
 import carousel.api.satellite.SatelliteOverview;
 import carousel.api.totem.FailoverTimes;
@@ -61,7 +62,7 @@ record Evidence(NodeSnapshot ring, LocalHealth.Result own, HealthGroup.Responses
             problems.addAll(redundancy.problems());
         }
         Map<ServiceId, List<Integer>> successors = redundancy.successors();
-        NodeSnapshot.Prediction prediction = prediction(redundancy, reasonNotToPredict(problems));
+        NodeSnapshot.Prediction prediction = prediction(redundancy, problems);
         return ring.with(new NodeSnapshot.Services(
                 own.applications(),
                 own.balancer(),
@@ -123,14 +124,31 @@ record Evidence(NodeSnapshot ring, LocalHealth.Result own, HealthGroup.Responses
         return Optional.empty();
     }
 
-    private NodeSnapshot.Prediction prediction(Redundancy redundancy, Optional<String> reasonNotToPredict) {
+    private NodeSnapshot.Prediction prediction(Redundancy redundancy, List<Problem> problems) {
+        Optional<String> reasonNotToPredict = reasonNotToPredict(problems);
         if (reasonNotToPredict.isPresent()) {
             return (operation, nodeIds) -> Redundancy.unknown(reasonNotToPredict.get());
         }
         Set<ServiceId> frozen = own.maintenance().frozen().stream()
                 .map(name -> new ServiceId(ServiceId.Kind.SINGLETON, name))
                 .collect(Collectors.toSet());
-        return (operation, nodeIds) -> redundancy.of(operation, nodeIds, frozen);
+        return (operation, nodeIds) -> {
+            StopImpact impact = redundancy.of(operation, nodeIds, frozen);
+            return operation == NodeSnapshot.Operation.STOP && impact.isSafe()
+                    ? riskToCoordinators(problems, nodeIds).orElse(impact)
+                    : impact;
+        };
+    }
+
+    /** Locks and maps have their own majority, in which a node of the ring does not count while its coordinator is down. */
+    private Optional<StopImpact> riskToCoordinators(List<Problem> problems, Set<Integer> stopped) {
+        return problems.stream()
+                .filter(problem -> problem.kind().equals("coordinator_down"))
+                .flatMap(problem -> problem.nodeIds().stream())
+                .filter(nodeId -> !stopped.contains(nodeId))
+                .findFirst()
+                .map(nodeId -> Redundancy.unknown("The locks and maps of "
+                        + ring.names().name(nodeId) + " are unavailable, so the others could lose their majority."));
     }
 
     private boolean isTwoNode() {

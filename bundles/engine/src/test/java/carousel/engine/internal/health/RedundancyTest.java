@@ -283,6 +283,14 @@ class RedundancyTest {
     }
 
     @Test
+    void onlyTheNodeWhoseCoordinatorIsDownMayStop() {
+        Problem down = new Problem(Problem.Severity.CRITICAL, "coordinator_down", "shop", "", "");
+        report(2, reportOf(2).plus(List.of(down), List.of()));
+        assertResult(List.of(2), "coordinator_down");
+        assertEquals(StopImpact.Answer.UNKNOWN, assess().impactOf(1).answer());
+    }
+
+    @Test
     void silentNodeOrBundleIsNeitherASuccessorNorSafeToStop() {
         offer(1, READY);
         report(2, HEALTHY.withOffers("0.9.0", new NodeOffers(List.of(), false, false)));
