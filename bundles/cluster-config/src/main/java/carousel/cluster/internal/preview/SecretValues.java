@@ -40,7 +40,7 @@ final class SecretValues {
             Pattern.compile("(?i)(" + SECRET_WORD + "=)" + ARGUMENT),
             Pattern.compile("(?i)(?<![\\w.-])(-[\\w.-]*" + SECRET_WORD + "\\s++)(?!-)" + ARGUMENT),
             Pattern.compile("(?i)((?:authorization|[\\w-]-" + SECRET_WORD + "):\\s*+(?:bearer |basic )?+)" + ARGUMENT),
-            Pattern.compile("(\\bcurl\\b.*\\s(?:-[a-zA-Z]*?u|--user)[\\s=]*+[^\\s:]++:)" + ARGUMENT),
+            Pattern.compile("(\\bcurl\\b.*\\s(?:-[a-zA-Z]*?u\\s*+|--user[\\s=]++)[^\\s:]++:)" + ARGUMENT),
             // These short options have other meanings in other programs, as in "mkdir -p".
             Pattern.compile("(" + MYSQL + MYSQL_PASSWORD + ")" + ARGUMENT),
             Pattern.compile("(" + MYSQL + "([\"'])" + MYSQL_PASSWORD + ").+?(?=\\2)"),
