@@ -10,6 +10,8 @@ import carousel.itests.fixture.NodeProcess;
 import carousel.itests.fixture.ProgramRun;
 import carousel.itests.fixture.Soak;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -79,6 +81,9 @@ class ClusterRecoveryIT {
         cluster.start(1);
         String join = ManagedCluster.printedCommands(restore.output()).get(0) + " --replace";
         assertContains(cluster.setUp(2, join).errors(), "use --force");
+        try (ServerSocket _ = new ServerSocket(5420, 1, InetAddress.getByName("127.0.0.2"))) {
+            assertContains(cluster.setUp(2, join + " --force").errors(), "Cannot listen on TCP port");
+        }
         cluster.join(2, join + " --force");
         cluster.start(2);
         cluster.awaitAgreement(1, 2);

@@ -348,6 +348,8 @@ public final class SetupProgram {
             }
             addresses = List.copyOf(listed.addresses().values());
             if (replaces) {
+                // Reusing an old machine also needs --force, which must not skip the checks of the machine.
+                checkHostNameAndPorts(preview, listed.name(), addresses);
                 checkUsableUnlessForced(preview, listed.name(), addresses);
             } else {
                 checkUsable(preview, listed.name(), addresses);
@@ -410,21 +412,7 @@ public final class SetupProgram {
 
     /** Checks that a node could start here with this revision, before anything is changed on any machine. */
     private void checkUsable(Revision revision, String nodeName, List<String> addresses) throws ClusterException {
-        for (ListedNode node : ListedNode.all(revision.text())) {
-            // The service finds its entry by the host name before it considers the addresses.
-            if (startsService
-                    && !nodeName.equals(hostName())
-                    && !node.name().equals(nodeName)
-                    && shortName(node.name()).equals(shortName(hostName()))) {
-                throw new ClusterException("This machine has the same host name as the node " + node.name()
-                        + ". Change it with hostnamectl first.");
-            }
-        }
-        boolean isStoppedLater = startsService && Files.exists(store.stateFile());
-        for (String address : isStoppedLater ? List.<String>of() : addresses) {
-            checkPortIsFree(address, revision.port());
-            checkPortIsFree(address, revision.joinPort());
-        }
+        checkHostNameAndPorts(revision, nodeName, addresses);
         Path candidate = store.configuration().resolveSibling(".corosync.conf.new");
         Path candidateKey = store.directory().resolve("candidate-key");
         try {
@@ -439,6 +427,25 @@ public final class SetupProgram {
         } finally {
             store.disk().delete(candidate);
             store.disk().delete(candidateKey);
+        }
+    }
+
+    private void checkHostNameAndPorts(Revision revision, String nodeName, List<String> addresses)
+            throws ClusterException {
+        for (ListedNode node : ListedNode.all(revision.text())) {
+            // The service finds its entry by the host name before it considers the addresses.
+            if (startsService
+                    && !nodeName.equals(hostName())
+                    && !node.name().equals(nodeName)
+                    && shortName(node.name()).equals(shortName(hostName()))) {
+                throw new ClusterException("This machine has the same host name as the node " + node.name()
+                        + ". Change it with hostnamectl first.");
+            }
+        }
+        boolean isStoppedLater = startsService && Files.exists(store.stateFile());
+        for (String address : isStoppedLater ? List.<String>of() : addresses) {
+            checkPortIsFree(address, revision.port());
+            checkPortIsFree(address, revision.joinPort());
         }
     }
 
