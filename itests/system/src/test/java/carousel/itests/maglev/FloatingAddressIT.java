@@ -253,16 +253,9 @@ class FloatingAddressIT {
     @Test
     @Order(1)
     void addressLeavesOwnerWithoutRouteToItsSubnet() throws Exception {
-        List<String> hosts = List.of("server1", "server2", "client");
-        for (int i = 1; i <= hosts.size(); i++) {
-            MaglevLab.run(
-                    hosts.get(i - 1),
-                    "sh",
-                    "-ec",
-                    "ip address add 198.20.0." + i + "/24 dev eth0; ip address add 2001:db8:2::" + i
-                            + "/64 dev eth0 nodad; ip address add 198.21.0." + i + "/24 dev eth0 noprefixroute"
-                            + "; ip address add 198.22.0." + i + "/24 dev eth0");
-        }
+        onAllHosts(
+                "ip address add 198.20.0.$host/24 dev eth0; ip address add 2001:db8:2::$host/64 dev eth0 nodad"
+                        + "; ip address add 198.21.0.$host/24 dev eth0 noprefixroute; ip address add 198.22.0.$host/24 dev eth0");
         // Two healthy subnets: one has no route on purpose, and one has a route only for the floating address.
         server1("ip route delete 198.22.0.0/24 && ip route add 198.22.0.0/24 dev eth0 table 100"
                 + " && ip rule add from 198.22.0.20 table 100");
@@ -281,24 +274,15 @@ class FloatingAddressIT {
         server1("ip route add 198.20.0.0/24 dev eth0 && ip route add 2001:db8:2::/64 dev eth0");
         awaitServedBy("198.20.0.20", 1);
         lab.node(1).shell("carousel:cmapctl -D maglev.floating.routed.");
-        for (String host : hosts) {
-            MaglevLab.run(host, "sh", "-ec", "ip address flush to 198.20.0.0/14; ip address flush to 2001:db8:2::/64");
-        }
+        onAllHosts("ip address flush to 198.20.0.0/14; ip address flush to 2001:db8:2::/64");
     }
 
     /** NetworkManager adds its addresses with {@code noprefixroute}, and then the routes. */
     @Test
     @Order(1)
     void addressLeavesOwnerWhoseDirectRouteVanishes() throws Exception {
-        List<String> hosts = List.of("server1", "server2", "client");
-        for (int i = 1; i <= hosts.size(); i++) {
-            MaglevLab.run(
-                    hosts.get(i - 1),
-                    "sh",
-                    "-ec",
-                    "for n in 24 25 26 27; do ip address add 198.$n.0." + i + "/24 dev eth0 noprefixroute"
-                            + "; ip route add 198.$n.0.0/24 dev eth0; done");
-        }
+        onAllHosts("for n in 24 25 26 27; do ip address add 198.$n.0.$host/24 dev eth0 noprefixroute"
+                + "; ip route add 198.$n.0.0/24 dev eth0; done");
         // The gateway does not exist, so the route that covers 198.25.0.0/24 reaches no client.
         server1("ip route add 198.25.0.0/16 via 198.26.0.99");
         // Two healthy subnets: a gateway serves the floating address of one, and the whole host in the other.
@@ -321,22 +305,13 @@ class FloatingAddressIT {
         server1("ip route add 198.24.0.0/24 dev eth0 && ip route add 198.25.0.0/24 dev eth0");
         awaitServedBy("198.25.0.20", 1);
         lab.node(1).shell("carousel:cmapctl -D maglev.floating.managed.");
-        for (String host : hosts) {
-            MaglevLab.run(host, "sh", "-ec", "ip route flush root 198.24.0.0/14; ip address flush to 198.24.0.0/14");
-        }
+        onAllHosts("ip route flush root 198.24.0.0/14; ip address flush to 198.24.0.0/14");
     }
 
     @Test
     @Order(1)
     void spareReportsItsVanishedRouteButNotARouteToAPartOfTheSubnet() throws Exception {
-        List<String> hosts = List.of("server1", "server2", "client");
-        for (int i = 1; i <= hosts.size(); i++) {
-            MaglevLab.run(
-                    hosts.get(i - 1),
-                    "sh",
-                    "-ec",
-                    "for n in 28 29 30; do ip address add 198.$n.0." + i + "/24 dev eth0; done");
-        }
+        onAllHosts("for n in 28 29 30; do ip address add 198.$n.0.$host/24 dev eth0; done");
         server1("ip route add unreachable 198.28.0.0/16 && ip route add 198.29.0.128/25 via 198.30.0.3");
         set("floating.spare.priority.1", "50");
         set("floating.spare.preempt", "yes");
@@ -352,19 +327,14 @@ class FloatingAddressIT {
         assertFalse(lab.node(1).shell("carousel:maglev").contains("198.30.0.20: This host has lost"));
 
         lab.node(1).shell("carousel:cmapctl -D maglev.floating.spare.");
-        for (String host : hosts) {
-            MaglevLab.run(host, "sh", "-ec", "ip route flush root 198.28.0.0/14; ip address flush to 198.28.0.0/14");
-        }
+        onAllHosts("ip route flush root 198.28.0.0/14; ip address flush to 198.28.0.0/14");
     }
 
     /** Each server still reaches its own backend, so the health checks cannot tell which one is at fault. */
     @Test
     @Order(1)
     void balancedAddressLeavesOwnerWithoutRouteToItsSubnet() throws Exception {
-        List<String> hosts = List.of("server1", "server2", "client");
-        for (int i = 1; i <= hosts.size(); i++) {
-            MaglevLab.run(hosts.get(i - 1), "ip", "address", "add", "198.32.0." + i + "/24", "dev", "eth0");
-        }
+        onAllHosts("ip address add 198.32.0.$host/24 dev eth0");
         set("floating.cut.priority.1", "200");
         set("floating.cut.preempt", "yes");
         set("pool.cut.backends", "198.32.0.1 198.32.0.2");
@@ -381,9 +351,7 @@ class FloatingAddressIT {
         for (String section : List.of("vip", "pool", "floating")) {
             lab.node(1).shell("carousel:cmapctl -D maglev." + section + ".cut.");
         }
-        for (String host : hosts) {
-            MaglevLab.run(host, "ip", "address", "flush", "to", "198.32.0.0/24");
-        }
+        onAllHosts("ip address flush to 198.32.0.0/24");
     }
 
     @Test
@@ -485,6 +453,14 @@ class FloatingAddressIT {
         awaitServedBy("192.0.2.40", 2);
         lab.node(1).shell("carousel:cmapctl -D maglev.floating.spare.");
         server1("ip link delete eth3");
+    }
+
+    /** Runs a script on both servers and the client, in which {@code $host} is 1, 2 and 3. */
+    private static void onAllHosts(String script) throws IOException, InterruptedException {
+        List<String> hosts = List.of("server1", "server2", "client");
+        for (int i = 0; i < hosts.size(); i++) {
+            MaglevLab.run(hosts.get(i), "sh", "-ec", "host=" + (i + 1) + "; " + script);
+        }
     }
 
     private static String server1(String script) throws IOException, InterruptedException {

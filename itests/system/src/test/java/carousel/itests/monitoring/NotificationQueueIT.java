@@ -20,7 +20,7 @@ class NotificationQueueIT {
 
     @Test
     void queueSurvivesChangesOfTheSettingsIncludingAnInvalidOne() throws Exception {
-        NodeProcess node = start("");
+        NodeProcess node = SingleNodeCluster.start("full", directory, "");
         try {
             node.awaitMembers(1);
             Path settings = node.home().resolve("etc/carousel.notify.cfg");
@@ -48,7 +48,8 @@ class NotificationQueueIT {
 
     @Test
     void receiverGetsTheSingletonThatTheNodeAlreadyHas() throws Exception {
-        NodeProcess node = start("sam {\napplication {\nname: db\ncommand: sleep 600\nsingleton: yes\n}\n}\n");
+        NodeProcess node = SingleNodeCluster.start(
+                "full", directory, "sam {\napplication {\nname: db\ncommand: sleep 600\nsingleton: yes\n}\n}\n");
         try {
             Await.until("the singleton runs", () -> node.log().contains("Singleton db runs on one"));
 
@@ -66,17 +67,5 @@ class NotificationQueueIT {
         } finally {
             node.close();
         }
-    }
-
-    private NodeProcess start(String sections) throws Exception {
-        SingleNodeCluster.configure(directory, sections);
-        return new NodeProcess(
-                Path.of(System.getProperty("full.dir")),
-                directory.resolve("home"),
-                List.of(),
-                "--node",
-                "one",
-                "-c",
-                directory.resolve("corosync.conf").toString());
     }
 }
