@@ -3,6 +3,7 @@ package carousel.cluster.internal.preview;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import carousel.cluster.internal.store.ConfigText;
+import carousel.text.SecretValues;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;

@@ -14,6 +14,7 @@ import carousel.config.internal.grammar.Problems;
 import carousel.config.internal.grammar.SectionDispatcher;
 import carousel.config.internal.host.LocalHostSystem;
 import carousel.itest.doubles.Seeds;
+import carousel.text.SecretValues;
 import java.io.IOException;
 import java.nio.charset.Charset;
 import java.util.ArrayList;

@@ -8,6 +8,7 @@ import carousel.api.config.ReloadPlan;
 import carousel.api.internal.config.AddressText;
 import carousel.api.service.NodeControl;
 import carousel.api.totem.TotemSettings;
+import carousel.text.SecretValues;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -64,11 +65,19 @@ final class NodeKeys {
         joined.clear();
         Map<String, CmapValue> values = new TreeMap<>(configuration.map());
         values.keySet().removeIf(IS_SECRET);
+        values.replaceAll(NodeKeys::withoutPasswords);
         for (String trigger : List.of(DUMP_STATE, DUMP_FLIGHT_DATA, FORCE_GATHER)) {
             values.put(trigger, CmapValue.of("no"));
         }
         map.setAll(values);
         recordAddresses(configuration);
+    }
+
+    /** Hides the passwords in an application's command and health check, because support reports list all of cmap. */
+    private static CmapValue withoutPasswords(String key, CmapValue value) {
+        return key.startsWith("sam.") && value instanceof CmapValue.StringValue(String text)
+                ? CmapValue.of(SecretValues.hide(key, text))
+                : value;
     }
 
     private void recordAddresses(ClusterConfiguration configuration) {
@@ -88,7 +97,7 @@ final class NodeKeys {
                 map.delete(key);
                 configurationKeys.remove(key);
             } else {
-                map.set(key, after);
+                map.set(key, withoutPasswords(key, after));
                 configurationKeys.add(key);
             }
         });

@@ -87,6 +87,31 @@ class NodeKeysTest {
     }
 
     @Test
+    void hidesThePasswordsOfApplicationsAtAStartAndAReload() {
+        String health = "sam.application.0.health";
+        CmapValue before = CmapValue.of("http://shop:first@localhost/");
+        MeasuredNode node = node(
+                Map.of("sam.application.0.command", CmapValue.of("/srv/shop --password s3cret -p 80"), health, before));
+        NodeKeys keys = new NodeKeys(store);
+        keys.attached(node);
+        assertEquals(
+                "command=/srv/shop --password *** -p 80,health=http://shop:***@localhost/",
+                values("sam.application.0."));
+
+        CmapValue after = CmapValue.of("http://shop:second@localhost/ready");
+        keys.configurationChanged(new ReloadPlan(
+                node.configuration(),
+                node.configuration(),
+                new TreeMap<>(Map.of(health, new ReloadPlan.KeyChange(before, after))),
+                List.of(),
+                List.of(),
+                List.of(),
+                List.of(),
+                new TreeSet<>()));
+        assertEquals(CmapValue.of("http://shop:***@localhost/ready"), store.get(health));
+    }
+
+    @Test
     void newNodeResetsItsKeysAndKeepsOthers() {
         ring(List.of(), 1, 2);
         store.set("demo.a", CmapValue.of("b"));

@@ -1,11 +1,11 @@
-package carousel.cluster.internal.preview;
+package carousel.text;
 
 import java.util.List;
 import java.util.regex.Pattern;
 
 /** Hides the secrets in a setting, and leaves the rest of its value readable. */
-final class SecretValues {
-    static final String HIDDEN = "***";
+public final class SecretValues {
+    public static final String HIDDEN = "***";
 
     private static final String SECRET_WORD =
             "(?:pass|passw(?:or)?d|passphrase|pwd|secret|token|key|credentials?|auth)";
@@ -51,7 +51,8 @@ final class SecretValues {
 
     private SecretValues() {}
 
-    static String hide(String name, String value) {
+    /** Returns the value of a key of corosync.conf, with {@link #HIDDEN} instead of each secret. */
+    public static String hide(String name, String value) {
         if (value.length() > MAX_LENGTH) {
             return "(" + value.length() + " characters, too long for a line)";
         }
