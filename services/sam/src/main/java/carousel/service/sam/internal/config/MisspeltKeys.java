@@ -1,6 +1,7 @@
 package carousel.service.sam.internal.config;
 
 import carousel.text.value.Spelling;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -19,13 +20,17 @@ final class MisspeltKeys {
 
     private MisspeltKeys() {}
 
-    /** Throws {@link IllegalArgumentException} for the first misspelt or removed key or subsection. */
+    /** Throws {@link IllegalArgumentException} for all removed keys, or else the first misspelt key or subsection. */
     static void reject(Set<String> keys) {
+        List<String> removed = keys.stream()
+                .filter(ApplicationKeys.SUCCESSORS::containsKey)
+                .sorted()
+                .map(key -> "its key " + key + " has been removed; rename it to " + ApplicationKeys.SUCCESSORS.get(key))
+                .toList();
+        if (!removed.isEmpty()) {
+            throw new IllegalArgumentException(String.join(", and ", removed));
+        }
         for (String key : new TreeSet<>(keys)) {
-            String successor = ApplicationKeys.SUCCESSORS.get(key);
-            if (successor != null) {
-                throw new IllegalArgumentException("its key " + key + " has been removed; rename it to " + successor);
-            }
             int dot = key.indexOf('.');
             if (dot < 0) {
                 reject("key", key, KEYS);

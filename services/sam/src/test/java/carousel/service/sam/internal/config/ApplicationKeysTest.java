@@ -149,4 +149,13 @@ class ApplicationKeysTest {
                 assertThrows(IllegalArgumentException.class, () -> parse(removed, value))
                         .getMessage());
     }
+
+    @Test
+    void namesTheSuccessorsOfAllRemovedKeys() {
+        assertEquals(
+                "its key folder has been removed; rename it to working_dir, and its key restart_pause has been"
+                        + " removed; rename it to restart_delay",
+                assertThrows(IllegalArgumentException.class, () -> parse("restart_pause", "7", "folder", "/srv"))
+                        .getMessage());
+    }
 }
