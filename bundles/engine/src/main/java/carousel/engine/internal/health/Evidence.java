@@ -39,7 +39,8 @@ record Evidence(NodeSnapshot ring, LocalHealth.Result own, HealthGroup.Responses
             "satellites_lost",
             "",
             "No member is a parent of the satellites.",
-            "Run the bundle carousel.service.satellite, which the distribution full has.");
+            "A parent needs a join secret or certificates, and the bundle carousel.service.satellite, which the"
+                    + " distribution full has.");
 
     /**
      * Lists the problems, and predicts the impact of planned work.

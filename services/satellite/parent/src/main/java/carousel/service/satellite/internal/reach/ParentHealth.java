@@ -46,7 +46,7 @@ public final class ParentHealth {
                 "",
                 "The node is not a parent of the satellites, because it could not load its join secret or"
                         + " certificates.",
-                "The node's log names the file. Correct it, and reload the configuration.");
+                "The node's log names the missing key or the file. Correct it, and reload the configuration.");
         return isWitness ? ServiceReport.NONE : new ServiceReport(List.of(problem), List.of(), List.of());
     }
 
