@@ -3,7 +3,7 @@
 #   - su and runuser kill their child 2 s after a signal, so their descendants get the signal instead.
 #   - A program dies of SIGPIPE when the reader of its output has gone, so a reader waits until its writers have exited.
 #     It then gets the signal only if it has a handler, because it would otherwise lose the input that it has read. A
-#     server always gets it, because it need not exit at the end of its input.
+#     pipe that never carries anything, as in "tail -f /dev/null | server", does not count.
 #
 #   stop-order.pl SIGNAL[,HUP] TARGET...   exits when all signals are sent. Status 1: no process has got one
 #   stop-order.pl 0 SU               sends no signal, but keeps this su from killing its child
@@ -38,7 +38,7 @@ sub numbered_entries {
 
 sub is_in_signal_set {
     my ($pid, $set) = @_;
-    return read_proc("$pid/status") =~ /^$set:\s*\w*(\w{8})$/m && hex($1) >> ($signal - 1) & 1;
+    return read_proc("$pid/status") =~ /^$set:\s*(\w{16})$/m && hex($1) >> ($signal - 1) & 1;
 }
 
 # A process that reads its signals with signalfd or sigwait blocks them. A blocked signal alone is no handler: a shell
@@ -51,20 +51,9 @@ sub has_handler {
         || grep({ read_proc("$pid/task/$_/wchan") =~ /sigtimedwait/ } numbered_entries("$pid/task"));
 }
 
-# The inode is the tenth column of a TCP socket, and the state 0A and the flag 00010000 mean that a socket listens.
-sub is_server {
+sub dies_without_output {
     my ($pid) = @_;
-    my %is_own = map { open_file($pid, $_) =~ /^socket:\[(\d+)/ ? ($1 => 1) : () } numbered_entries("$pid/fd");
-    return if !%is_own;
-    for my $protocol (qw(tcp tcp6 unix)) {
-        open my $table, '<', "/proc/$pid/net/$protocol" or next;
-        while (my $line = <$table>) {
-            my @column = split ' ', $line;
-            my $inode = $column[3] eq '0A' ? $column[9] : $column[3] eq '00010000' ? $column[6] : 0;
-            return 1 if $is_own{$inode};
-        }
-    }
-    return;
+    return !grep({ is_in_signal_set($pid, $_) } qw(SigCgt SigIgn SigBlk)) && read_proc("$pid/io") =~ /^wchar: 0$/m;
 }
 
 sub writes_to {
@@ -110,7 +99,12 @@ sub has_source {
     my ($pid, $seen) = @_;
     return !$writers{$pid} || grep { !$seen->{$_}++ && has_source($_, $seen) } @{ $writers{$pid} };
 }
-my %is_waiting = map { $_ => 1 } grep { has_source($_, { $_ => 1 }) } keys %writers;
+
+sub may_have_input {
+    my ($pid) = @_;
+    return grep { $writers{$_} || !dies_without_output($_) } @{ $writers{$pid} };
+}
+my %is_waiting = map { $_ => 1 } grep { has_source($_, { $_ => 1 }) && may_have_input($_) } keys %writers;
 
 # A server that forks for each client has new children by now. Without any target, the cgroup may have a new instance.
 sub newcomers {
@@ -150,7 +144,7 @@ sub release_readers {
         delete $is_waiting{$pid};
         # The id may belong to another process by now.
         next if open_file($pid, $descriptor{$pid}) ne $pipe{$pid};
-        send_signal($pid) if @writers || has_handler($pid) || is_server($pid);
+        send_signal($pid) if @writers || has_handler($pid);
     }
 }
 

@@ -153,19 +153,44 @@ class DescendantsTest {
 
     /** Such a pipeline keeps the standard input of a server open. */
     @ParameterizedTest
-    @ValueSource(strings = {"IO::Socket::INET->new(LocalAddr => '127.0.0.1'", "IO::Socket::UNIX->new(Local => 's'"})
-    void plannedStopSignalsAServerThatIgnoresItsInputAndHasNoHandler(String socket) throws Exception {
+    @ValueSource(strings = {"tail -f /dev/null", "sleep 600"})
+    void plannedStopSignalsAReaderThatHasNoInputAndNoHandler(String writer) throws Exception {
         Path server = Files.writeString(directory.resolve("server.pl"), """
-                use IO::Socket;
                 $| = 1;
-                my $socket = %s, Listen => 1) or die $!;
                 print "ready\\n";
-                $socket->accept while 1;
-                """.formatted(socket));
-        Path wrapper = Files.writeString(directory.resolve("app.sh"), "yes | perl " + server);
+                sleep 1 while 1;
+                """);
+        Path wrapper = Files.writeString(directory.resolve("app.sh"), writer + " | perl " + server);
         node.configure("command: sh " + wrapper, "stop_timeout: 30000");
         node.await(() -> node.output().contains("ready"));
         node.stop();
+        assertEquals(List.of(), kills());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"TERM", "USR1"})
+    void plannedStopLetsAReaderWithAPortSaveTheFirstOutputOfItsWriter(String signal) throws Exception {
+        Path writer = Files.writeString(directory.resolve("writer.pl"), """
+                $SIG{TERM} = $SIG{USR1} = sub { print "saved\\n"; exit };
+                mkdir "writing";
+                sleep 1 while 1;
+                """);
+        Path reader = Files.writeString(directory.resolve("reader.pl"), """
+                use IO::Socket;
+                $| = 1;
+                my $socket = IO::Socket::INET->new(LocalAddr => '127.0.0.1', Listen => 1) or die $!;
+                select undef, undef, undef, 0.01 until -d "writing";
+                print "ready\\n";
+                my @lines = <STDIN>;
+                select undef, undef, undef, 0.5;
+                print @lines;
+                """);
+        Path wrapper = Files.writeString(
+                directory.resolve("app.sh"), "cd %s; perl %s | perl %s".formatted(directory, writer, reader));
+        node.configure("command: sh " + wrapper, "warn_signal: " + signal);
+        node.await(() -> node.output().contains("ready"));
+        node.stop();
+        assertEquals(List.of("ready", "saved"), node.output());
         assertEquals(List.of(), kills());
     }
 
