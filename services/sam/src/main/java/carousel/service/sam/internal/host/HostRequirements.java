@@ -128,6 +128,11 @@ public final class HostRequirements {
     }
 
     static @Nullable String programProblem(Application application, Path base, String program) {
+        if (program.matches("(?s)\\w+=.*")) {
+            // The value may be a password.
+            return "a command begins with the variable " + program.substring(0, program.indexOf('='))
+                    + " instead of a program; move it to the section environment";
+        }
         if (program.contains("/")) {
             return ProgramFiles.fileProblem(base.resolve(program)).orElse(null);
         }

@@ -66,6 +66,13 @@ class SecretsTest {
     }
 
     @Test
+    void variableBeforeTheProgramDoesNotRevealItsValue(@TempDir Path directory) throws IOException {
+        assertEquals(
+                "a command begins with the variable PGPASSWORD instead of a program; move it to the section environment",
+                new LocalHost(directory, directory).problem(parse(Map.of("command", "PGPASSWORD=hunter/2 psql"))));
+    }
+
+    @Test
     void missingProgramDoesNotRevealThePathOfTheEnvironment(@TempDir Path directory) throws IOException {
         assertEquals(
                 "there is no program program in the PATH of its environment",
