@@ -35,7 +35,8 @@ public final class SecretValues {
 
     /** In each pattern, group 1 is the text before a secret, and the rest of the match is the secret. */
     private static final List<Pattern> SECRET_PARTS = List.of(
-            Pattern.compile("(://[^\\s/:@]*+:)[^\\s/]*(?=@)"),
+            // A slash in a password makes the URL invalid. After digits, it rather ends a port.
+            Pattern.compile("(://[^\\s/:@]*+:)(?:[^\\s/]*|(?!\\d*+/)\\S*)(?=@)"),
             Pattern.compile("(://)[^\\s/:@]++(?=@[^\\s/@]*+(?!@))"),
             Pattern.compile("(?i)(" + SECRET_WORD + "=)" + ARGUMENT),
             Pattern.compile("(?i)(?<![\\w.-])(-[\\w.-]*" + SECRET_WORD + "\\s++)(?!-)" + ARGUMENT),

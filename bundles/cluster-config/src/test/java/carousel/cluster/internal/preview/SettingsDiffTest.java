@@ -260,6 +260,8 @@ class SettingsDiffTest {
             sam.application[a].health          | redis-cli -u redis://x@db ping        | redis-cli -u redis://***@db ping
             sam.application[a].health          | redis-cli AUTH admin x                | redis-cli AUTH ***
             sam.application[a].health          | curl -u admin:x --user-agent=a:b      | curl -u admin:*** --user-agent=a:b
+            sam.application[a].health          | http://me:a/b@db/                     | http://me:***@db/
+            sam.application[a].health          | http://db:80/me@home                  | http://db:80/me@home
             sam.application[a].health          | keydb-cli -a x ping                   | keydb-cli -a *** ping
             sam.application[a].health          | sshpass -p x ssh -p 22 db             | sshpass -p *** ssh -p 22 db
             sam.application[a].health          | mongosh -u admin -p x                 | mongosh -u admin -p ***

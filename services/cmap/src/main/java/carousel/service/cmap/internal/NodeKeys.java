@@ -73,9 +73,10 @@ final class NodeKeys {
         recordAddresses(configuration);
     }
 
-    /** Hides the passwords in an application's command and health check, because support reports list all of cmap. */
+    /** Hides the passwords in commands and health checks, because support reports list all of cmap. */
     private static CmapValue withoutPasswords(String key, CmapValue value) {
-        return key.startsWith("sam.") && value instanceof CmapValue.StringValue(String text)
+        return (key.startsWith("sam.") || key.startsWith("maglev.command."))
+                        && value instanceof CmapValue.StringValue(String text)
                 ? CmapValue.of(SecretValues.hide(key, text))
                 : value;
     }

@@ -90,13 +90,19 @@ class NodeKeysTest {
     void hidesThePasswordsOfApplicationsAtAStartAndAReload() {
         String health = "sam.application.0.health";
         CmapValue before = CmapValue.of("http://shop:first@localhost/");
-        MeasuredNode node = node(
-                Map.of("sam.application.0.command", CmapValue.of("/srv/shop --password s3cret -p 80"), health, before));
+        MeasuredNode node = node(Map.of(
+                "sam.application.0.command",
+                CmapValue.of("/srv/shop --password s3cret -p 80"),
+                health,
+                before,
+                "maglev.command.db",
+                CmapValue.of("mysqladmin -ps3cret ping")));
         NodeKeys keys = new NodeKeys(store);
         keys.attached(node);
         assertEquals(
                 "command=/srv/shop --password *** -p 80,health=http://shop:***@localhost/",
                 values("sam.application.0."));
+        assertEquals("db=mysqladmin -p*** ping", values("maglev.command."));
 
         CmapValue after = CmapValue.of("http://shop:second@localhost/ready");
         keys.configurationChanged(new ReloadPlan(
