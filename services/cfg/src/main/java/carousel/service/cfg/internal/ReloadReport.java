@@ -1,14 +1,17 @@
 package carousel.service.cfg.internal;
 
 import carousel.api.cfg.ReloadResult;
+import carousel.api.cmap.CmapValue;
 import carousel.api.config.NodeConfiguration;
 import carousel.api.config.ReloadPlan;
 import carousel.api.config.ReloadPlan.LinkChange;
 import carousel.api.internal.NodeNames;
+import carousel.text.SecretValues;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /** Describes the result of a reload. Scripts log this text, so it omits values that may be secret. */
 final class ReloadReport {
@@ -36,8 +39,11 @@ final class ReloadReport {
         if (SECRET_KEY.matcher(key).matches()) {
             return key + ": " + (values.before() == null ? "set" : values.after() == null ? "removed" : "changed");
         }
-        return key + ": " + (values.before() == null ? "(not set)" : values.before()) + " -> "
-                + (values.after() == null ? "(not set)" : values.after());
+        return key + ": " + show(key, values.before()) + " -> " + show(key, values.after());
+    }
+
+    private static String show(String key, @Nullable CmapValue value) {
+        return value == null ? "(not set)" : SecretValues.hide(key, value.toString());
     }
 
     private static String name(ReloadPlan change, int nodeId) {

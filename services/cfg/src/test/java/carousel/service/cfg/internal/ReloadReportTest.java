@@ -29,6 +29,13 @@ class ReloadReportTest {
     }
 
     @Test
+    void hidesWhatAPreviewHides() {
+        assertEquals(
+                "maglev.check.db.send: *** -> ***",
+                ReloadReport.describe("maglev.check.db.send", new KeyChange(BEFORE, AFTER)));
+    }
+
+    @Test
     void showsOtherValues() {
         String text = ReloadReport.describe("sam.application.0.name", new KeyChange(BEFORE, AFTER));
         assertTrue(text.matches("sam.application.0.name: .*first.* -> .*second.*"), text);
