@@ -16,18 +16,20 @@ import java.util.stream.Stream;
  * @param offers computed by the code that picks the successor, so that a prediction and a failover agree
  * @param servedAddresses the virtual addresses that this node serves
  * @param unservedAddresses the virtual addresses that this node should serve but cannot
+ * @param voterGroups the groups whose locks and maps are available on this node
  */
 public record ServiceReport(
         List<Problem> own,
         List<Problem> shared,
         List<ServiceOffer> offers,
         List<String> servedAddresses,
-        List<String> unservedAddresses) {
+        List<String> unservedAddresses,
+        List<VoterGroup> voterGroups) {
     public static final ServiceReport NONE = new ServiceReport(List.of(), List.of(), List.of());
 
-    /** Creates a report without virtual addresses. */
+    /** Creates a report without virtual addresses and voters. */
     public ServiceReport(List<Problem> own, List<Problem> shared, List<ServiceOffer> offers) {
-        this(own, shared, offers, List.of(), List.of());
+        this(own, shared, offers, List.of(), List.of(), List.of());
     }
 
     /** Returns a report that has only problems of this node. */
@@ -38,7 +40,7 @@ public record ServiceReport(
     /** Returns a copy with more problems of the whole cluster. */
     public ServiceReport withShared(List<Problem> more) {
         List<Problem> all = Stream.concat(shared.stream(), more.stream()).toList();
-        return new ServiceReport(own, all, offers, servedAddresses, unservedAddresses);
+        return new ServiceReport(own, all, offers, servedAddresses, unservedAddresses, voterGroups);
     }
 
     /**

@@ -13,8 +13,12 @@ public final class Reports {
 
     /** Blocks for the problems of the source's own node. */
     public static List<Problem> problemsOf(ServiceReport.Source source) {
+        return of(source).own();
+    }
+
+    /** Returns the report of a periodic sample. */
+    public static ServiceReport of(ServiceReport.Source source) {
         return source.report(new ServiceReport.Query(1, NodeNames.NONE, new TreeMap<>(), MaintenanceState.NONE, false))
-                .join()
-                .own();
+                .join();
     }
 }

@@ -9,7 +9,9 @@ import carousel.api.satellite.SatelliteOverview;
 import carousel.api.totem.FailoverTimes;
 import carousel.common.quorum.RemainingQuorum;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -136,12 +138,29 @@ record Evidence(NodeSnapshot ring, LocalHealth.Result own, HealthGroup.Responses
         return (operation, nodeIds) -> {
             StopImpact impact = redundancy.of(operation, nodeIds, frozen);
             return operation == NodeSnapshot.Operation.STOP && impact.isSafe()
-                    ? riskToCoordinators(problems, nodeIds).orElse(impact)
+                    ? lostMajority(nodeIds, redundancy)
+                            .or(() -> riskToCoordinators(problems, nodeIds))
+                            .orElse(impact)
                     : impact;
         };
     }
 
-    /** Locks and maps have their own majority, in which a node of the ring does not count while its coordinator is down. */
+    /** Locks and maps have their own majority, in which a node of the ring counts only while its coordinator runs. */
+    private Optional<StopImpact> lostMajority(Set<Integer> stopped, Redundancy redundancy) {
+        Set<Integer> gone = new HashSet<>(stopped);
+        gone.addAll(redundancy.stopping());
+        return own.voterGroups().stream()
+                .filter(group -> !Collections.disjoint(group.reachable(), stopped) && !group.keepsMajorityWithout(gone))
+                .findFirst()
+                .map(group -> new StopImpact(
+                        false,
+                        List.of(),
+                        List.of(),
+                        "The locks and maps of the group \"" + group.name() + "\" would lose their majority. "
+                                + "\"carousel coordinator members\" shows the voters."));
+    }
+
+    /** This node does not know the voters of a group in which it takes no part. */
     private Optional<StopImpact> riskToCoordinators(List<Problem> problems, Set<Integer> stopped) {
         return problems.stream()
                 .filter(problem -> problem.kind().equals("coordinator_down"))

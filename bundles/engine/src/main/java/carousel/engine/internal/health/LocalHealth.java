@@ -6,6 +6,7 @@ import static carousel.api.internal.diagnosis.Problem.Severity.WARNING;
 import carousel.api.internal.ParentStatus;
 import carousel.api.internal.ServiceOffer;
 import carousel.api.internal.ServiceReport;
+import carousel.api.internal.VoterGroup;
 import carousel.api.internal.diagnosis.Problem;
 import carousel.api.internal.maglev.BalancerStatus;
 import carousel.api.internal.maglev.LoadBalancer;
@@ -50,9 +51,10 @@ final class LocalHealth {
             List<ApplicationStatus> applications,
             BalancerStatus balancer,
             MaintenanceState maintenance,
+            List<VoterGroup> voterGroups,
             NodeHealth health) {
         Result with(NodeHealth other) {
-            return new Result(applications, balancer, maintenance, other);
+            return new Result(applications, balancer, maintenance, voterGroups, other);
         }
     }
 
@@ -166,7 +168,7 @@ final class LocalHealth {
                 .withDigests(
                         isSatellite || !query.needsOffers() ? Map.of() : SectionDigests.of(query.keys(), isWitness))
                 .withOffers(release, new NodeOffers(round.offers, hasAllOffers, false));
-        return new Result(applications, balancer, query.maintenance(), health);
+        return new Result(applications, balancer, query.maintenance(), round.voterGroups, health);
     }
 
     /** Returns the bundles that provide services of the cluster, and so make offers. */
@@ -194,6 +196,7 @@ final class LocalHealth {
     private final class Round {
         final List<Problem> own = new ArrayList<>();
         final List<ServiceOffer> offers = new ArrayList<>();
+        final List<VoterGroup> voterGroups = new ArrayList<>();
         private final List<Problem> shared = new ArrayList<>();
         private final List<String> served = new ArrayList<>();
         private final List<String> unserved = new ArrayList<>();
@@ -224,6 +227,7 @@ final class LocalHealth {
             own.addAll(report.own());
             shared.addAll(report.shared());
             offers.addAll(report.offers());
+            voterGroups.addAll(report.voterGroups());
             served.addAll(report.servedAddresses());
             unserved.addAll(report.unservedAddresses());
         }

@@ -11,6 +11,7 @@ import carousel.api.internal.ServiceId;
 import carousel.api.internal.ServiceId.Kind;
 import carousel.api.internal.ServiceOffer;
 import carousel.api.internal.StopImpact;
+import carousel.api.internal.VoterGroup;
 import carousel.api.internal.diagnosis.Diagnosis;
 import carousel.api.internal.diagnosis.Problem;
 import carousel.api.internal.maglev.BalancerStatus;
@@ -61,6 +62,7 @@ class RedundancyTest {
     private MaintenanceState modes = MaintenanceState.NONE;
     private NodeStatus status = status(RingState.OPERATIONAL, true, ALL);
     private List<Integer> members = ALL;
+    private List<VoterGroup> voterGroups = List.of();
     private int neededVotes = 2;
     private boolean hasSatellites;
     private boolean hasPacemaker;
@@ -116,7 +118,8 @@ class RedundancyTest {
                 List.of(),
                 null,
                 NodeSnapshot.Services.UNKNOWN);
-        LocalHealth.Result own = new LocalHealth.Result(List.of(), BalancerStatus.NONE, modes, reportOf(3));
+        LocalHealth.Result own =
+                new LocalHealth.Result(List.of(), BalancerStatus.NONE, modes, voterGroups, reportOf(3));
         return new Evidence(ring, own, new HealthGroup.Responses(reports, Set.of()).expecting(members), true)
                 .assess(
                         gone -> new RemainingQuorum(members.size() - gone.size() >= neededVotes, "Votes."),
@@ -288,6 +291,28 @@ class RedundancyTest {
         report(2, reportOf(2).plus(List.of(down), List.of()));
         assertResult(List.of(2), "coordinator_down");
         assertEquals(StopImpact.Answer.UNKNOWN, assess().impactOf(1).answer());
+    }
+
+    @Test
+    void noStopMayEndTheMajorityOfLocksAndMaps() {
+        voterGroups = List.of(new VoterGroup("shop", 3, Set.of(1, 2, 3)));
+        assertResult(ALL);
+
+        voterGroups = List.of(new VoterGroup("shop", 3, Set.of(1, 3)));
+        assertResult(List.of(2));
+        assertEquals(StopImpact.Answer.NO, assess().impactOf(1).answer());
+
+        voterGroups = List.of(new VoterGroup("shop", 1, Set.of(3)));
+        assertResult(List.of(1, 2));
+    }
+
+    @Test
+    void voterThatIsShuttingDownDoesNotCount() {
+        neededVotes = 1;
+        beginShutdown(2);
+        assertEquals(StopImpact.Answer.YES, assess().impactOf(1).answer());
+        voterGroups = List.of(new VoterGroup("shop", 3, Set.of(1, 2, 3)));
+        assertEquals(StopImpact.Answer.NO, assess().impactOf(1).answer());
     }
 
     @Test

@@ -1,5 +1,6 @@
 package carousel.shell.internal.coordinator;
 
+import carousel.api.internal.VoterGroup;
 import carousel.api.internal.diagnosis.Problem;
 import carousel.text.Printable;
 import carousel.text.command.CommandFailure;
@@ -8,6 +9,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import javax.management.InstanceNotFoundException;
 import javax.management.JMException;
@@ -56,25 +58,35 @@ record ManagedCoordinator(ObjectName name) {
 
     /** Returns the problem of a coordinator that serves no operations. A closed one has none. */
     Optional<Problem> problem() {
-        CompositeData status;
+        return status().filter(status -> !List.of("AVAILABLE", "CLOSED").contains(status.get("state")))
+                .map(status -> new Problem(
+                        status.get("state").equals("JOINING") ? Problem.Severity.WARNING : Problem.Severity.CRITICAL,
+                        "coordinator_down",
+                        index() == 1 ? group() : group() + " " + index(),
+                        Printable.of("The locks and maps of the group \"" + group() + "\" are unavailable ("
+                                + status.get("state") + "). " + status.get("reason")),
+                        "Run \"carousel coordinator\" on that node for details."));
+    }
+
+    /** Returns the voters as this coordinator sees them, if it is available. */
+    Optional<VoterGroup> voterGroup() {
+        return status().filter(status -> status.get("state").equals("AVAILABLE"))
+                .map(status -> new VoterGroup(
+                        Printable.of(group()),
+                        ((Long[]) status.get("voters")).length,
+                        Stream.of((Long[]) status.get("reachableVoters"))
+                                .map(Long::intValue)
+                                .collect(Collectors.toUnmodifiableSet())));
+    }
+
+    private Optional<CompositeData> status() {
         try {
-            status = (CompositeData) server().getAttribute(name, "Status");
+            return Optional.of((CompositeData) server().getAttribute(name, "Status"));
         } catch (InstanceNotFoundException closed) {
             return Optional.empty();
         } catch (JMException e) {
             throw new IllegalStateException(e);
         }
-        Object state = status.get("state");
-        if (state.equals("AVAILABLE") || state.equals("CLOSED")) {
-            return Optional.empty();
-        }
-        return Optional.of(new Problem(
-                state.equals("JOINING") ? Problem.Severity.WARNING : Problem.Severity.CRITICAL,
-                "coordinator_down",
-                index() == 1 ? group() : group() + " " + index(),
-                Printable.of("The locks and maps of the group \"" + group() + "\" are unavailable (" + state + "). "
-                        + status.get("reason")),
-                "Run \"carousel coordinator\" on that node for details."));
     }
 
     <T> T attribute(String attribute, Class<T> type) throws CommandFailure {

@@ -3,6 +3,7 @@ package carousel.shell.internal.coordinator;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import carousel.api.internal.VoterGroup;
 import carousel.api.internal.diagnosis.Problem;
 import carousel.itest.doubles.Reports;
 import carousel.shell.internal.support.TestShell;
@@ -11,6 +12,7 @@ import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import javax.management.JMException;
 import javax.management.ObjectName;
 import org.junit.jupiter.api.AfterEach;
@@ -202,6 +204,15 @@ public class CoordinatorCommandTest {
         assertEquals(
                 "The locks and maps of the group \"shop\" are unavailable (FAILED). Why.",
                 problems.get(1).message());
+    }
+
+    @Test
+    void reportsTheVotersOfAvailableCoordinators() throws Exception {
+        open("office", 1, "AVAILABLE");
+        open("shop", 1, "FAILED");
+        assertEquals(
+                List.of(new VoterGroup("office", 2, Set.of(2))),
+                Reports.of(new CoordinatorProblems()).voterGroups());
     }
 
     @Test

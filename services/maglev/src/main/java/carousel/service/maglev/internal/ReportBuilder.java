@@ -65,7 +65,12 @@ final class ReportBuilder {
                 .forEach(this::addInactive);
         shared.addAll(NodeReferences.problems(MapKeys.PREFIX, query));
         return new ServiceReport(
-                List.copyOf(own), List.copyOf(shared), List.copyOf(offers), List.copyOf(served), List.copyOf(unserved));
+                List.copyOf(own),
+                List.copyOf(shared),
+                List.copyOf(offers),
+                List.copyOf(served),
+                List.copyOf(unserved),
+                List.of());
     }
 
     private void addFloating(FloatingStatus floating) {

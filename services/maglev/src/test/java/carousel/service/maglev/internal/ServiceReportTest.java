@@ -124,7 +124,9 @@ class ServiceReportTest {
         assertEquals(ServiceReport.NONE, report());
         balancer.configure();
         ServiceOffer web = ServiceOffer.usable(new ServiceId(ServiceId.Kind.VIRTUAL_ADDRESS, "web"), 0, false);
-        assertEquals(new ServiceReport(List.of(), List.of(), List.of(web), List.of("192.0.2.10"), List.of()), report());
+        assertEquals(
+                new ServiceReport(List.of(), List.of(), List.of(web), List.of("192.0.2.10"), List.of(), List.of()),
+                report());
     }
 
     @Test
