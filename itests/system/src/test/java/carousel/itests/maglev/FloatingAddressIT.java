@@ -311,17 +311,19 @@ class FloatingAddressIT {
     @Test
     @Order(1)
     void spareReportsItsVanishedRouteButNotARouteToAPartOfTheSubnet() throws Exception {
-        onAllHosts("for n in 28 29 30; do ip address add 198.$n.0.$host/24 dev eth0; done");
+        onAllHosts("for n in 28 29 30 31; do ip address add 198.$n.0.$host/24 dev eth0; done");
         server1("ip route add unreachable 198.28.0.0/16 && ip route add 198.29.0.128/25 via 198.30.0.3");
+        // The node never sees this route, as after its restart.
+        server1("ip route delete 198.31.0.0/24");
         set("floating.spare.priority.1", "50");
         set("floating.spare.preempt", "yes");
-        set("floating.spare.addr", "198.30.0.20 198.28.0.20 198.29.0.20");
+        set("floating.spare.addr", "198.30.0.20 198.28.0.20 198.29.0.20 198.31.0.20");
         awaitServedBy("198.29.0.20", 2);
         awaitStatus(1, "spare +198.30.0.20.* idle");
 
         server1("ip route add 198.30.0.128/25 via 198.30.0.3"
                 + " && ip route delete 198.28.0.0/24 && ip route delete 198.29.0.0/24");
-        for (String address : List.of("198.28.0.20", "198.29.0.20")) {
+        for (String address : List.of("198.28.0.20", "198.29.0.20", "198.31.0.20")) {
             awaitStatus(1, address + ": This host has lost its route to the subnet on eth0");
         }
         assertFalse(lab.node(1).shell("carousel:maglev").contains("198.30.0.20: This host has lost"));

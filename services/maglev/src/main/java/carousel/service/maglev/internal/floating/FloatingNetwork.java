@@ -358,6 +358,11 @@ public final class FloatingNetwork implements AutoCloseable {
                         && own.isOnLink(source));
     }
 
+    /** Returns whether the address may have routes of its own, which the kernel shows only while the host has it. */
+    boolean mayHaveOwnRoutes(InetAddress address) throws IOException {
+        return new Routes(netlink).hasRuleFrom(address);
+    }
+
     /** A VRF device has its own routing table, and no ARP. {@link #place} rejects the ports of a VRF. */
     private boolean usesDefaultTables(int index) {
         Link link = host.link(index);

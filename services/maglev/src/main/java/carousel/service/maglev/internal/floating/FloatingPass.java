@@ -326,7 +326,7 @@ final class FloatingPass {
                         slot.subnetRoute.checkLease(network, ip, place);
                     }
                 } else {
-                    slot.subnetRoute.checkHost(network, place);
+                    slot.subnetRoute.checkHost(network, ip, place);
                 }
             });
         }
@@ -335,7 +335,8 @@ final class FloatingPass {
             block(
                     site.address(),
                     "This host has lost its route to the subnet on " + place.name() + ", so its responses may not"
-                            + " reach clients there. Restore the route, or restart the interface.");
+                            + " reach clients there. Restore the route, or restart the interface. If a gateway replaces"
+                            + " the route on purpose, restart the node.");
         }
     }
 

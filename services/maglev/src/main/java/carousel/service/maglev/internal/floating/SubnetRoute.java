@@ -31,7 +31,7 @@ final class SubnetRoute {
     }
 
     /** Queries the kernel with the host's own address as the source. */
-    void checkHost(FloatingNetwork network, Place place) throws IOException {
+    void checkHost(FloatingNetwork network, InetAddress address, Place place) throws IOException {
         InetAddress own = place.ownAddress().orElse(null);
         if (own == null) {
             // The route belonged to the lease, and the next lease adds it again.
@@ -40,7 +40,9 @@ final class SubnetRoute {
             return;
         }
         Reach reach = network.reachOfSubnet(own, place.index());
-        isLost = hasVanished(reach, place) || (isLost && reach == Reach.NONE);
+        boolean isMissing = reach == Reach.NONE
+                && (isLost || (network.addsSubnetRoute(own, place.index()) && !network.mayHaveOwnRoutes(address)));
+        isLost = hasVanished(reach, place) || isMissing;
     }
 
     /** Records the reach of the host's own packets, and returns whether it was direct only earlier. */

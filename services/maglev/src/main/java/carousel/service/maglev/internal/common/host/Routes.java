@@ -152,6 +152,22 @@ public record Routes(Netlink netlink) {
         return reach;
     }
 
+    /** Returns whether a routing rule selects packets by a source prefix that contains this address. */
+    public boolean hasRuleFrom(InetAddress source) throws IOException {
+        List<NetlinkMessage> rules;
+        try {
+            rules = netlink.dump(new NetlinkMessage(Kind.RULE, Netlink.family(source)));
+        } catch (Netlink.RejectedException withoutPolicyRouting) {
+            return false;
+        }
+        // A rule has its source in the same fields as a route.
+        return rules.stream().anyMatch(rule -> {
+            InetAddress prefix = NetlinkMessage.address(rule.attribute(SOURCE));
+            return prefix != null
+                    && new HostNetwork.Address(prefix, rule.byteAt(SOURCE_LENGTH), 0, 0, false).isOnLink(source);
+        });
+    }
+
     /** Creates a hop. {@code via} is a gateway of the other address family, preceded by that family. */
     private static Hop hop(int link, @Nullable ByteBuffer gateway, @Nullable ByteBuffer via) {
         return new Hop(link, NetlinkMessage.address(via == null ? gateway : via.position(Short.BYTES)));
