@@ -36,6 +36,9 @@ record Evidence(NodeSnapshot ring, LocalHealth.Result own, HealthGroup.Responses
             "no_report",
             "A member has not reported.");
 
+    /** The bundle that reports the voters of locks and maps. */
+    private static final String SHELL_BUNDLE = "carousel.shell";
+
     private static final Problem NO_PARENT = new Problem(
             Problem.Severity.CRITICAL,
             "satellites_lost",
@@ -147,6 +150,11 @@ record Evidence(NodeSnapshot ring, LocalHealth.Result own, HealthGroup.Responses
 
     /** Locks and maps have their own majority, in which a node of the ring counts only while its coordinator runs. */
     private Optional<StopImpact> lostMajority(Set<Integer> stopped, Redundancy redundancy) {
+        if (own.health().own().stream()
+                .anyMatch(problem -> problem.kind().equals("bundle_unresponsive")
+                        && problem.subject().equals(SHELL_BUNDLE))) {
+            return Optional.of(Redundancy.unknown("The voters of locks and maps have not been reported."));
+        }
         Set<Integer> gone = new HashSet<>(stopped);
         gone.addAll(redundancy.stopping());
         return own.voterGroups().stream()
@@ -160,7 +168,7 @@ record Evidence(NodeSnapshot ring, LocalHealth.Result own, HealthGroup.Responses
                                 + "\"carousel coordinator members\" shows the voters."));
     }
 
-    /** This node does not know the voters of a group in which it takes no part. */
+    /** Uses the other nodes' problems, because this node does not know the voters of a group in which it is no member. */
     private Optional<StopImpact> riskToCoordinators(List<Problem> problems, Set<Integer> stopped) {
         return problems.stream()
                 .filter(problem -> problem.kind().equals("coordinator_down"))

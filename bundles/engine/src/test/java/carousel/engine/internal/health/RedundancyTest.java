@@ -307,6 +307,13 @@ class RedundancyTest {
     }
 
     @Test
+    void answerIsUnknownIfTheVotersWereNotReported() {
+        Problem hung = new Problem(Problem.Severity.WARNING, "bundle_unresponsive", "carousel.shell", "", "");
+        report(3, reportOf(3).plus(List.of(hung), List.of()));
+        assertEquals(StopImpact.Answer.UNKNOWN, assess().impactOf(3).answer());
+    }
+
+    @Test
     void voterThatIsShuttingDownDoesNotCount() {
         neededVotes = 1;
         beginShutdown(2);
